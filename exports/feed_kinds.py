@@ -6,14 +6,12 @@ from typing import Any, Final, NamedTuple, Self
 PROBLEM: Final = True
 ROUTINE: Final = False
 
-EXPORT_LIST_PAGE: Final = "exports/exportjob/?destination={destination_id}"
-ATTENTION_PAGE: Final = "attention/?tenant={tenant_id}"
-PROPOSAL_PAGE: Final = "exports/destinationcontract/{proposal_id}/change/"
+ATTENTION_PAGE: Final = "attention/"
 PAGES: Final = {
-    "export": "exports/exportjob/{job_id}/change/",
+    "export": "exports/exportjob/?destination={destination_id}",
     "destination": "exports/destination/{destination_id}/change/",
     "contract": "exports/destination/{destination_id}/change/",
-    "database": "rewind/",
+    "database": ATTENTION_PAGE,  # The review is closed to an administrator who lacks one of the tenants.
     "backup": "health/",
     "notice": ATTENTION_PAGE,  # Administrators get these messages, and may not see privacy requests.
     "import": "imports/",
@@ -21,6 +19,13 @@ PAGES: Final = {
     "webhook": "exports/subscription/",
 }
 """Maps an event's subject to its console page. Not URL names, because `reverse()` would load the whole console."""
+RECORD_PAGES: Final = {
+    "export": "exports/exportjob/{}/change/",
+    "contract": "exports/destinationcontract/{}/change/",
+    "import": "imports/{}/",
+    "schedule": "exports/schedule/{}/change/",
+}
+"""The pages that replace those in `PAGES` if a message is about one record."""
 
 
 class Duty(NamedTuple):
@@ -37,6 +42,8 @@ class Duty(NamedTuple):
 
 NO_DUTY: Final = Duty()
 RECONCILERS: Final = ("reconcile_exportjob", "correct_exportjob")
+IMPORTERS: Final = ("add_contactimport", "change_identifierlist", "add_privacyrequest")
+"""Each is for one target of an import, and a message asks only for that one; see `IMPORT_PERMISSIONS`."""
 
 
 class FeedKind(StrEnum):
@@ -76,7 +83,7 @@ class FeedKind(StrEnum):
         PROBLEM,
         "Outcome unknown",
         "We don't know what arrived. {failure} We resend nothing unless someone decides so.",
-        Duty(RECONCILERS, "Ask the partner, and record their answer. The page has the question."),
+        Duty(RECONCILERS, "Ask the partner, and record their answer. The export's page has the question."),
     )
     SENT_TWICE = (
         "export.SentTwice",
@@ -146,18 +153,21 @@ class FeedKind(StrEnum):
         PROBLEM,
         "Import failed",
         "This import changed no contacts. The page says whether exports wait because of it.",
+        Duty(IMPORTERS, "Open it to see the cause and the next step."),
     )
     IMPORT_WAITING = (
         "import.Waiting",
         PROBLEM,
         "Import needs confirmation",
-        "No contacts were changed yet. The import waits until someone confirms or cancels it. The page says who can.",
+        "No contacts were changed yet. The import waits until someone confirms or cancels it.",
+        Duty(IMPORTERS, "Review it, and confirm it only if its changes are right."),
     )
     SOURCE_STALLED = (
         "import.Stalled",
         PROBLEM,
         "Source stalled",
-        "Opt-outs may not be arriving. Have the source checked. If it is retired, its last import can be dismissed.",
+        "Opt-outs may not be arriving.",
+        Duty(IMPORTERS, "Have the source checked. If it is retired, dismiss the warning."),
     )
     NOTICE_UNSENT = (
         "notice.Unsent",

@@ -10,7 +10,6 @@ from uuid import UUID
 
 from django.core.cache import cache
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
 from django.urls import reverse
 
 from exports.access import TenantScope, actor_name, find_possible_aliases
@@ -226,14 +225,6 @@ class AttentionView(Page[Any]):
     parent = navigation.ATTENTION
     permission = "view_exportjob"
     template_name = "admin/exports/attention.html"
-
-    def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Show all tenants if an email's link is about another one than the user last selected."""
-        if "tenant" not in request.GET:
-            return super().get(request, *args, **kwargs)
-        if request.session.get(TENANT_FIELD, "") not in {"", request.GET["tenant"]}:
-            request.session[TENANT_FIELD] = ""
-        return redirect(request.path)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         items = list_items(self.request, MAX_EXPORT_ROWS)

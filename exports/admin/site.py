@@ -20,7 +20,7 @@ from django.views.generic import RedirectView
 
 from exports import __version__, models
 from exports.admin.attention import AttentionView, CountView, get_cached_item_count, invalidate_item_count
-from exports.admin.base.access import TenantRequiredError
+from exports.admin.base.access import TenantRequiredError, follow_tenant_link
 from exports.admin.base.checks import check_urls
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.navigation import build_sidebar
@@ -181,7 +181,11 @@ class ConsoleSite(AdminSite):
         return bool(super().has_permission(request)) and has_second_factor(request.user)
 
     def admin_view(self, view: Any, cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - the framework's signature
-        protected_view = super().admin_view(view, cacheable)
+        @wraps(view)
+        def linked_view(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
+            return follow_tenant_link(request) or view(request, *args, **kwargs)
+
+        protected_view = super().admin_view(linked_view, cacheable)
 
         @wraps(protected_view)
         def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:

@@ -280,7 +280,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "process_heartbeats": HEARTBEAT | {"DELETE": ALL},
         "background_jobs": BACKGROUND_JOB,
         # The worker sends notifications, and checks each recipient's permissions first.
-        "feed_events": insert("tenant_id destination_id job_id kind detail recorded_at number") | update("number"),
+        "feed_events": insert("tenant_id destination_id job_id subject_id kind detail recorded_at number")
+        | update("number"),
         "subscriptions": insert(ALL)
         | update("kinds is_active cursor newest due_at lease_expires_at failing_since recent_attempts"),
         "refused_events": EDIT,

@@ -9,7 +9,7 @@ from django.template.defaultfilters import pluralize
 
 from exports.access import name_roles
 from exports.conf import get_settings
-from exports.feed_kinds import ATTENTION_PAGE, EXPORT_LIST_PAGE, PAGES, PROPOSAL_PAGE, FeedKind
+from exports.feed_kinds import ATTENTION_PAGE, PAGES, RECORD_PAGES, FeedKind
 from exports.models import Channel, CreationRequest, ExportJob, FeedEvent
 from exports.notifications.readers import Reader
 from exports.notifications.topics import Topic
@@ -23,16 +23,23 @@ MAX_SUMMARIES = 20
 MAX_DETAIL_LENGTH = 500
 MAX_NAMED_EXPORTS = 5
 """In one email, over all its summaries."""
+EXPORT_LINK_LABEL = "This export"
 
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """`names` are those of exports. They are free text, so only the body of an email has any."""
+    """What a message says about one topic.
+
+    Attributes:
+        names: The names of exports. They are free text, so only the body of an email has any.
+        export_url: The page of its only export, if `url` leads to "Needs attention" instead.
+    """
 
     headline: str
     explanation: str
     url: str
     names: Sequence[str] = ()
+    export_url: str = ""
 
 
 def summarize_topics(topics: Sequence[Topic], reader: Reader | None) -> list[Summary]:
@@ -43,7 +50,11 @@ def summarize_topics(topics: Sequence[Topic], reader: Reader | None) -> list[Sum
         names = _list_names(topic, free_names)
         free_names -= len(names)
         explanation = " ".join(f"{_explain(topic, reader)} {_advise(topic, reader)}".split())
-        summaries.append(Summary(_write_headline(topic), explanation, _find_url(topic), names))
+        url, export_url = _build_url(topic, _choose_page(topic)), ""
+        if _may_be_first_of_many(topic):
+            explanation += " There may be more by now, so start at “Needs attention”."
+            url, export_url = _build_url(topic, ATTENTION_PAGE), url
+        summaries.append(Summary(_write_headline(topic), explanation, url, names, export_url))
     return summaries
 
 
@@ -93,31 +104,33 @@ def _describe_failure(job_id: UUID, reader: Reader | None) -> str:
 
 
 def _advise(topic: Topic, reader: Reader | None) -> str:
-    duty = topic.kind.duty
     if reader and topic.is_task_of(reader):
-        return duty.step
-    if topic.is_settled or not duty.permissions:
+        return topic.kind.duty.step
+    if topic.is_settled or not topic.permissions:
         return ""
-    return f"This is for a colleague with the role {name_roles(*duty.permissions)}."
+    return f"This is for a colleague with the role {name_roles(*topic.permissions)}."
 
 
-def _find_url(topic: Topic) -> str:
-    page = PAGES[topic.kind.subject]
-    if topic.proposal_id:
-        page = PROPOSAL_PAGE
-    elif topic.kind.subject == "export" and len(topic.events) > 1:
-        # "Needs attention" has the button for several exports, but lists none that we rejected.
-        is_listed = topic.kind.duty.permissions and topic.kind is not FeedKind.REJECTED and not topic.is_settled
-        page = ATTENTION_PAGE if is_listed else EXPORT_LIST_PAGE
+def _may_be_first_of_many(topic: Topic) -> bool:
+    # A message leaves after the first export of an incident, and the next one waits for the digest.
+    is_open = topic.kind in {FeedKind.OUTCOME_UNKNOWN, FeedKind.FAILED} and not topic.is_settled
+    return is_open and topic.record_id is not None
 
-    first = topic.events[0]
-    path = page.format(
-        tenant_id=first.tenant_id,
-        destination_id=first.destination_id,
-        job_id=first.job_id,
-        proposal_id=topic.proposal_id,
-    )
-    return f"{get_settings().public_url}/admin/{path}"
+
+def _choose_page(topic: Topic) -> str:
+    subject = topic.kind.subject
+    if topic.record_id:
+        return RECORD_PAGES[subject].format(topic.record_id)
+    # "Needs attention" has the button for several exports, but lists none that we rejected.
+    if subject == "export" and topic.permissions and topic.kind is not FeedKind.REJECTED and not topic.is_settled:
+        return ATTENTION_PAGE
+    return PAGES[subject].format(destination_id=topic.events[0].destination_id)
+
+
+def _build_url(topic: Topic, page: str) -> str:
+    """Return a link that also selects the topic's tenant; see `follow_tenant_link()`."""
+    separator = "&" if "?" in page else "?"
+    return f"{get_settings().public_url}/admin/{page}{separator}_tenant={topic.events[0].tenant_id}"
 
 
 def get_subject(summaries: Sequence[Summary]) -> str:
@@ -132,7 +145,10 @@ def as_text(summaries: Sequence[Summary]) -> str:
     paragraphs = []
     for summary in summaries:
         names = [f"- {name}" for name in summary.names]
-        paragraphs.append("\n".join((summary.headline, *names, summary.explanation, summary.url)))
+        lines = [summary.headline, *names, summary.explanation, summary.url]
+        if summary.export_url:
+            lines.append(f"{EXPORT_LINK_LABEL}: {summary.export_url}")
+        paragraphs.append("\n".join(lines))
     return "\n\n".join(paragraphs)
 
 
@@ -154,21 +170,18 @@ def as_json(events: Sequence[FeedEvent]) -> list[dict[str, Any]]:
 def as_chat(channel: Channel, summaries: Sequence[Summary]) -> dict[str, Any]:
     if channel is Channel.SLACK:
         return {"text": as_text(summaries).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")}
-    # Use TextRun, because TextBlock would render Markdown links in a partner's error message.
-    blocks = [
-        {
-            "type": "RichTextBlock",
-            "inlines": [
-                {
-                    "type": "TextRun",
-                    "text": summary.headline,
-                    "selectAction": {"type": "Action.OpenUrl", "url": summary.url},
-                },
-                {"type": "TextRun", "text": f" {summary.explanation}"},
-            ],
-        }
-        for summary in summaries
-    ]
+    blocks = [_as_card_block(summary) for summary in summaries]
     card = {"type": "AdaptiveCard", "version": "1.4", "body": blocks}
     attachment = {"contentType": "application/vnd.microsoft.card.adaptive", "content": card}
     return {"type": "message", "attachments": [attachment]}
+
+
+def _as_card_block(summary: Summary) -> dict[str, Any]:
+    def link(text: str, url: str) -> dict[str, Any]:
+        return {"type": "TextRun", "text": text, "selectAction": {"type": "Action.OpenUrl", "url": url}}
+
+    # Use TextRun, because TextBlock would render Markdown links in a partner's error message.
+    inlines = [link(summary.headline, summary.url), {"type": "TextRun", "text": f" {summary.explanation}"}]
+    if summary.export_url:
+        inlines.append(link(f" {EXPORT_LINK_LABEL}", summary.export_url))
+    return {"type": "RichTextBlock", "inlines": inlines}

@@ -1,5 +1,6 @@
 """The users who can be emailed, and what each of them may do about an event."""
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any, Final
 from uuid import UUID
@@ -29,12 +30,16 @@ class Reader:
     def is_administrator(self) -> bool:
         return self.is_owner or ADMINISTRATOR in self.permissions
 
-    def may_act_on(self, kind: FeedKind) -> bool:
-        return any(self.is_owner or permission in self.permissions for permission in kind.duty.permissions)
+    def has_any(self, permissions: Iterable[str]) -> bool:
+        return any(self.is_owner or permission in self.permissions for permission in permissions)
+
+    def hears_of(self, kind: FeedKind, permissions: Iterable[str]) -> bool:
+        """Return whether their roles subscribe them to an event on which those with `permissions` can act."""
+        return self.has_any(permissions) or (kind.is_problem and self.is_administrator)
 
     @property
     def default_kinds(self) -> list[str]:
-        return [kind.value for kind in FeedKind if self.may_act_on(kind) or (kind.is_problem and self.is_administrator)]
+        return [kind.value for kind in FeedKind if self.hears_of(kind, kind.duty.permissions)]
 
 
 def load_readers(users: QuerySet[User]) -> list[Reader]:

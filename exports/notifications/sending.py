@@ -46,7 +46,7 @@ MAX_RUN_SECONDS = 20.0
 LEASE = timedelta(minutes=2)
 """How long a worker reserves a subscription while sending its notifications.
 
-This is several times longer than the timeout for sending one message.
+This is twice the longest time for sending one message, which is an email; see `exports.support.smtp`.
 """
 MAX_EVENTS_PER_MESSAGE = 10_000
 """The maximum number of events in one email or chat message. Further events go into the next message."""
@@ -194,19 +194,32 @@ def _send_email(subscription: Subscription, events: list[FeedEvent]) -> list[Fee
     (reader,) = load_readers(User.objects.filter(id=cast("int", subscription.user_id)))
     topics = list_topics(events)
     if subscription.is_default:
-        chosen = set(subscription.kinds).difference(reader.default_kinds) if subscription.is_edited else set()
-        topics = [topic for topic in topics if topic.kind in chosen or topic.is_sent_by_default(reader)]
+        topics = [
+            topic
+            for topic in topics
+            if topic.is_sent_by_default(reader) or (subscription.is_edited and topic.is_beyond_role_of(reader))
+        ]
     if not topics:
         return []
 
     summaries = summarize_topics(topics, reader)
+    text = as_text(summaries)
+    tenant_count = Tenant.objects.count() if reader.is_owner else len(reader.tenant_ids)
+    if tenant_count > 1:
+        text = f"Organization: {make_printable(subscription.tenant.name)}\n\n{text}"
+
     unsubscribe_url = f"{get_settings().public_url}/unsubscribe/{subscription.unsubscribe_key}/"
     EmailMessage(
         subject=make_printable(get_subject(summaries)),
-        body=f"{as_text(summaries)}\n\n-- \nUnsubscribe: {unsubscribe_url}\n",
+        body=f"{text}\n\n-- \nUnsubscribe: {unsubscribe_url}\n",
         to=[reader.email],
-        # One-click unsubscribe (RFC 8058).
-        headers={"List-Unsubscribe": f"<{unsubscribe_url}>", "List-Unsubscribe-Post": "List-Unsubscribe=One-Click"},
+        headers={
+            # No out-of-office replies (RFC 3834). Our other emails omit this, because a help desk may discard them.
+            "Auto-Submitted": "auto-generated",
+            # One-click unsubscribe (RFC 8058).
+            "List-Unsubscribe": f"<{unsubscribe_url}>",
+            "List-Unsubscribe-Post": "List-Unsubscribe=One-Click",
+        },
     ).send()
     return [event for topic in topics for event in topic.events]
 

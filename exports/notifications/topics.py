@@ -9,12 +9,13 @@ from dataclasses import dataclass
 from typing import NamedTuple
 from uuid import UUID
 
-from exports.access import TenantScope, find_possible_aliases
+from exports.access import IMPORT_PERMISSIONS, TenantScope, find_possible_aliases
 from exports.contracts.versions import load_versions_without_terms
 from exports.feed_kinds import FeedKind
-from exports.models import Destination, FeedEvent
+from exports.models import ContactImport, Destination, FeedEvent
+from exports.models.imports import IS_OPEN_FAILURE, PAUSED_STATUSES
 from exports.notifications.readers import Reader
-from exports.queries.attention import MAX_EXPORTS, find_disputes, find_guarded, find_open_failures
+from exports.queries.attention import MAX_EXPORTS, STALLED_SOURCES, find_disputes, find_guarded, find_open_failures
 from exports.queries.duplicates import find_open_duplicates
 from exports.queries.exports import any_of
 from exports.states import FailureReason, Status
@@ -25,6 +26,7 @@ class Topic:
     """Events of one kind and one partner, about which a message says the same.
 
     Attributes:
+        permissions: Whoever has one of them can act on these events.
         is_settled: Whether they needed a person, and no longer do.
         proposal_id: The contract version that waits for approval.
         authors: The actors who count as that version's authors.
@@ -33,22 +35,39 @@ class Topic:
     kind: FeedKind
     partner: Destination | None
     events: Sequence[FeedEvent]
+    permissions: tuple[str, ...]
     is_settled: bool = False
     is_second_copy: bool = False
     proposal_id: UUID | None = None
     authors: frozenset[str] = frozenset()
 
+    @property
+    def record_id(self) -> UUID | None:
+        """The export, contract version, import or schedule that all its events are about, if there is one."""
+        first, *others = {_get_record_id(event) for event in self.events}
+        return self.proposal_id or (None if others else first)
+
     def is_task_of(self, reader: Reader) -> bool:
-        return reader.may_act_on(self.kind) and not self.is_settled and reader.actor not in self.authors
+        return reader.has_any(self.permissions) and not self.is_settled and reader.actor not in self.authors
 
     def is_sent_by_default(self, reader: Reader) -> bool:
         return self.is_task_of(reader) or (self.kind.is_problem and reader.is_administrator)
 
+    def is_beyond_role_of(self, reader: Reader) -> bool:
+        return not reader.hears_of(self.kind, self.permissions)
+
 
 class _TopicKey(NamedTuple):
     destination_id: UUID | None
+    permissions: tuple[str, ...]
     is_settled: bool
     is_second_copy: bool
+    stalled_import_id: UUID | None
+    """Each stalled source is a topic of its own, because the list of imports does not show it."""
+
+
+def _get_record_id(event: FeedEvent) -> UUID | None:
+    return event.job_id or event.subject_id
 
 
 def list_topics(events: Sequence[FeedEvent]) -> list[Topic]:
@@ -61,27 +80,39 @@ def list_topics(events: Sequence[FeedEvent]) -> list[Topic]:
             if kind is FeedKind.PROPOSED and partner:
                 topics.append(_describe_proposal(partner, grouped))
             else:
-                topics.append(Topic(kind, partner, grouped, key.is_settled, key.is_second_copy))
+                topics.append(Topic(kind, partner, grouped, key.permissions, key.is_settled, key.is_second_copy))
     return sorted(topics, key=lambda topic: topic.is_settled)
 
 
 def _group(kind: FeedKind, events: Sequence[FeedEvent]) -> dict[_TopicKey, list[FeedEvent]]:
-    settled = _find_settled(kind, events)
+    record_ids = {record_id for event in events if (record_id := _get_record_id(event))}
+    settled = _find_settled(kind, events[0].tenant_id, record_ids) if record_ids else set()
+    import_duties = _find_import_duties(record_ids) if kind.subject == "import" else None
+
     groups = defaultdict(list)
     for event in events:
-        is_second_copy = kind is FeedKind.FAILED and event.detail == FailureReason.ORIGINAL_DELIVERED
-        groups[_TopicKey(event.destination_id, event.job_id in settled, is_second_copy)].append(event)
+        key = _TopicKey(
+            destination_id=event.destination_id,
+            permissions=kind.duty.permissions if import_duties is None else import_duties.get(event.subject_id, ()),
+            is_settled=_get_record_id(event) in settled,
+            is_second_copy=kind is FeedKind.FAILED and event.detail == FailureReason.ORIGINAL_DELIVERED,
+            stalled_import_id=event.subject_id if kind is FeedKind.SOURCE_STALLED else None,
+        )
+        groups[key].append(event)
     return groups
 
 
-def _find_settled(kind: FeedKind, events: Sequence[FeedEvent]) -> set[UUID]:
-    """Return the IDs of the events' exports that "Needs attention" no longer lists for this reason."""
-    job_ids = {event.job_id for event in events if event.job_id}
-    if not job_ids:
-        return set()
+def _find_import_duties(import_ids: set[UUID]) -> dict[UUID | None, tuple[str, ...]]:
+    """Return the permission to act on each import, which depends on what it imports."""
+    targets = ContactImport.objects.filter(any_of("id", import_ids)).values_list("id", "target")
+    return {import_id: (IMPORT_PERMISSIONS[target],) for import_id, target in targets}
 
-    scope = TenantScope(frozenset({events[0].tenant_id}))
-    failures = find_open_failures(scope).filter(any_of("id", job_ids))
+
+def _find_settled(kind: FeedKind, tenant_id: UUID, record_ids: set[UUID]) -> set[UUID]:
+    """Return the IDs of those exports or imports that "Needs attention" no longer lists for this reason."""
+    scope = TenantScope(frozenset({tenant_id}))
+    failures = find_open_failures(scope).filter(any_of("id", record_ids))
+    imports = ContactImport.objects.filter(any_of("id", record_ids))
     listed: Iterable[UUID]
     match kind:
         case FeedKind.OUTCOME_UNKNOWN:
@@ -94,14 +125,21 @@ def _find_settled(kind: FeedKind, events: Sequence[FeedEvent]) -> set[UUID]:
             listed = find_disputes(scope)
         case FeedKind.SENT_TWICE:
             listed = find_open_duplicates(scope, MAX_EXPORTS)
+        case FeedKind.IMPORT_FAILED:
+            listed = imports.filter(IS_OPEN_FAILURE).values_list("id", flat=True)
+        case FeedKind.IMPORT_WAITING:
+            listed = imports.filter(status__in=PAUSED_STATUSES).values_list("id", flat=True)
+        case FeedKind.SOURCE_STALLED:
+            listed = scope.narrow(STALLED_SOURCES.find_due()).values_list("id", flat=True)
         case _:
             return set()
-    return job_ids.difference(listed)
+    return record_ids.difference(listed)
 
 
 def _describe_proposal(partner: Destination, events: Sequence[FeedEvent]) -> Topic:
     versions = load_versions_without_terms([partner])[partner.id]
+    kind = FeedKind.PROPOSED
     if versions.proposed is None:
-        return Topic(FeedKind.PROPOSED, partner, events, is_settled=True)
+        return Topic(kind, partner, events, kind.duty.permissions, is_settled=True)
     authors = frozenset(find_possible_aliases(*versions.authors))
-    return Topic(FeedKind.PROPOSED, partner, events, proposal_id=versions.proposed.id, authors=authors)
+    return Topic(kind, partner, events, kind.duty.permissions, proposal_id=versions.proposed.id, authors=authors)

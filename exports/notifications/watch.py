@@ -67,7 +67,8 @@ def _report_only_once(kind: FeedKind, job_ids: Collection[UUID]) -> None:
 def _find_stalled_sources() -> Iterator[FeedEvent]:
     for record in STALLED_SOURCES.find_due():
         name, reason = describe_stalled_source(record)
-        yield FeedEvent(tenant_id=record.tenant_id, kind=FeedKind.SOURCE_STALLED, detail=f"{name}. {reason}")
+        detail = f"{name}. {reason}"
+        yield FeedEvent(tenant_id=record.tenant_id, subject_id=record.id, kind=FeedKind.SOURCE_STALLED, detail=detail)
 
 
 def _find_rewind() -> Iterator[FeedEvent]:

@@ -12,6 +12,7 @@ import pytest
 import requests
 from django.contrib.auth.hashers import PBKDF2PasswordHasher, make_password
 from django.contrib.auth.models import User
+from django.db import transaction
 
 from config.dev.demo.receivers import MailServer
 from config.dev.partner import PartnerAccount
@@ -69,25 +70,33 @@ def count_mails(server: MailServer) -> Counter[str]:
     return Counter(mail["To"].partition("@")[0] for mail in server.mails)
 
 
-def follow_email(server: MailServer, name: str, button: str, **values: str) -> None:
-    """Open the link in a person's email, sign in, click the suggested button and submit its form."""
+def read_first_email(server: MailServer, name: str) -> str:
     wait_until(lambda: name in count_mails(server), TIMEOUT_SECONDS)
-    (body,) = [mail.get_content() for mail in server.mails if mail["To"] == f"{name}@example.org"]
+    return str(next(mail.get_content() for mail in server.mails if mail["To"] == f"{name}@example.org"))
+
+
+def post(session: requests.Session, url: str, data: dict[str, str]) -> requests.Response:
+    token = {"csrfmiddlewaretoken": str(session.cookies["csrftoken"])}
+    return session.post(url, data | token, timeout=TIMEOUT_SECONDS)
+
+
+def open_first_link(session: requests.Session, server: MailServer, name: str) -> requests.Response:
+    """Open the first link in a person's first email, and sign in."""
+    session.headers["Connection"] = "close"
+    login = session.get(re.findall(r"http\S+", read_first_email(server, name))[0], timeout=TIMEOUT_SECONDS)
+    return post(session, login.url, {"login": name, "password": PASSWORD})
+
+
+def follow_email(server: MailServer, name: str, button: str, **values: str) -> None:
+    """Open a person's only email, click the suggested button and submit its form."""
     with requests.Session() as session:
-        session.headers["Connection"] = "close"
-
-        def post(url: str, data: dict[str, str]) -> requests.Response:
-            token = {"csrfmiddlewaretoken": str(session.cookies["csrftoken"])}
-            response = session.post(url, data | token, timeout=TIMEOUT_SECONDS)
-            assert response.history, text_of(response)
-            return response
-
-        login = session.get(re.findall(r"http\S+", body)[0], timeout=TIMEOUT_SECONDS)
-        page = post(login.url, {"login": name, "password": PASSWORD})
+        page = open_first_link(session, server, name)
+        assert count_mails(server)[name] == 1
         form = session.get(urljoin(page.url, find_suggested(page)[button]), timeout=TIMEOUT_SECONDS)
-        result = post(form.url, fields_of(form) | values)
+        result = post(session, form.url, fields_of(form) | values)
         if "reauthenticate" in result.url:
-            post(result.url, {"password": PASSWORD})
+            result = post(session, result.url, {"password": PASSWORD})
+        assert result.history, text_of(result)
 
 
 def test_unknown_outcome_is_reconciled_and_replaced(mail: MailServer, tenant: Tenant, tmp_path: Path) -> None:
@@ -105,6 +114,21 @@ def test_unknown_outcome_is_reconciled_and_replaced(mail: MailServer, tenant: Te
         ((_name, content),) = server.list_received()
     assert b"ann@example.org" in content
     assert count_mails(mail).keys() <= {"rosa", "rudi", "ruth", "olga", "alice"}
+
+
+def test_first_email_leads_to_the_form_for_twenty_unknown_outcomes(mail: MailServer, tenant: Tenant) -> None:
+    partner = DestinationFactory.create(tenant=tenant, approved=True, name="Minster Print")
+    for count in (1, 19):
+        with transaction.atomic():  # The running worker must not see them while they are queued.
+            ExportFactory.create_batch(count, destination=partner, publish_timed_out=True)
+        assert "1 export to Minster Print" in read_first_email(mail, "rosa")
+
+    with requests.Session() as session:
+        page = open_first_link(session, mail, "rosa")
+        ((url, job_ids),) = re.findall(r'formaction="([^"]+)"\s+name="job" value="([^"]+)"', page.text)
+        form = post(session, urljoin(page.url, url), {"job": job_ids})
+
+    assert "Did 20 files reach Minster Print?" in text_of(form)
 
 
 def test_twenty_failures_send_each_person_at_most_two_emails(

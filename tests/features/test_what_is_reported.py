@@ -14,7 +14,6 @@ from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
 from exports.files.safety import Check, Finding
 from exports.models import Destination, DestinationContract, FeedEvent, Tenant
-from exports.models.imports import StallCause
 from exports.queue.holds import hold_destination, hold_for_review
 from tests.support import situations
 from tests.support.background import run_job
@@ -59,14 +58,7 @@ def test_problems_of_the_installation_go_to_every_active_tenant(settings: Any) -
 
 def test_each_stalled_source_is_reported(tenant: Tenant) -> None:
     for target in ("contacts", "objections"):
-        ImportFactory.create(
-            tenant=tenant,
-            target=target,
-            status="Completed",
-            finished_at=ago(100 * HOUR),
-            stall_cause=StallCause.NO_CHANGE,
-            stalls_at=ago(HOUR),
-        )
+        ImportFactory.create(tenant=tenant, target=target, stalled=True)
 
     assert count_reports(FeedKind.SOURCE_STALLED, "tenant") == {tenant.id: 2}
 

@@ -12,10 +12,9 @@ from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
-from exports.admin.base.access import TENANT_FIELD
 from exports.feed_kinds import FeedKind
-from exports.models import Destination, FeedEvent, Interval, Subscription, Tenant
-from exports.notifications.messages import as_json, as_text, summarize_topics
+from exports.models import Channel, ContactImport, Destination, FeedEvent, Interval, Subscription, Tenant
+from exports.notifications.messages import as_chat, as_json, as_text, summarize_topics
 from exports.notifications.sending import MAX_MESSAGES_PER_HOUR, find_unreachable
 from exports.notifications.topics import list_topics
 from tests.support import situations
@@ -28,6 +27,7 @@ from tests.support.factories import (
     DestinationFactory,
     ExportFactory,
     FeedEventFactory,
+    ImportFactory,
     MembershipFactory,
     SubscriptionFactory,
     TenantFactory,
@@ -93,6 +93,19 @@ def report(kind: FeedKind) -> Callable[[Destination], object]:
     return lambda partner: FeedEventFactory.create(tenant=partner.tenant, destination=partner, kind=kind)
 
 
+def end_import(status: str, target: str = "contacts") -> Callable[[Destination], object]:
+    def end(partner: Destination) -> None:
+        record = ImportFactory.create(tenant=partner.tenant, target=target, status="Queued")
+        finished_at = timezone.now() if status == "Failed" else None
+        ContactImport.objects.filter(id=record.id).update(status=status, detail="No ID.", finished_at=finished_at)
+
+    return end
+
+
+def stall_source(target: str) -> Callable[[Destination], object]:
+    return lambda partner: ImportFactory.create(tenant=partner.tenant, target=target, stalled=True)
+
+
 def send_twice(partner: Destination) -> None:
     situations.save_yes(situations.deliver_replacement(situations.denied(partner)))
 
@@ -118,7 +131,12 @@ def send_twice_without_a_dispute(partner: Destination) -> None:
         ("Sent twice", send_twice, {"operator", "downloader"}),
         ("Sent twice", send_twice_without_a_dispute, {"operator", "downloader"}),
         ("Privacy notice not sent", report(FeedKind.NOTICE_UNSENT), {"officer"}),
-        ("Import failed", report(FeedKind.IMPORT_FAILED), set()),
+        ("Import failed", end_import("Failed"), {"manager"}),
+        ("Import failed", end_import("Failed", "objections"), {"officer"}),
+        ("Import failed", report(FeedKind.IMPORT_FAILED), set()),  # An earlier release did not record the import.
+        ("Import needs confirmation", end_import("Waiting", "list"), {"manager"}),
+        ("Source stalled", stall_source("contacts"), {"manager"}),
+        ("Source stalled", stall_source("objections"), {"officer"}),
     ],
 )
 def test_problem_goes_to_those_who_can_act(
@@ -160,7 +178,7 @@ def test_proposal_goes_to_the_approvers_who_did_not_write_it(server: MailServer,
 
     assert mails.keys() == {"bea"}
     assert str(version.id) in find_path(mails["bea"])
-    assert signed_in(second).get(find_path(mails["bea"])).status_code == 200
+    assert signed_in(second).get(find_path(mails["bea"]), follow=True).status_code == 200
 
 
 def test_decided_proposal_goes_to_nobody(server: MailServer, destination: Destination) -> None:
@@ -259,20 +277,68 @@ def test_only_the_body_of_an_email_names_exports(server: MailServer, approved_de
     )
 
 
-def test_link_for_several_works_while_another_organization_is_selected(
+def test_first_email_of_an_incident_leads_to_the_button_for_all(
     server: MailServer, approved_destination: Destination
 ) -> None:
-    user = add_user(approved_destination.tenant, "clerk")
-    clerk = signed_in(user)
-    session = clerk.session
-    session[TENANT_FIELD] = str(MembershipFactory.create(user=user).tenant_id)
-    session.save()
-    ExportFactory.create_batch(3, destination=approved_destination, unknown=True)
-    assert "Reconcile 3 exports" not in text_of(clerk.get("/admin/attention/"))
+    approver = signed_in(add_user(approved_destination.tenant, "approver"))
+    first = situations.denied(approved_destination)
+    mail = collect(server)["approver"]
 
-    page = clerk.get(find_path(collect(server)["clerk"]), follow=True)
+    for _ in range(2):
+        situations.denied(approved_destination)
 
-    assert "Reconcile 3 exports" in text_of(page)
+    assert "There may be more by now" in mail.get_content()
+    assert re.search(r"Replace \d exports", text_of(approver.get(find_path(mail), follow=True)))
+    assert re.search(rf"This export: \S+/{first.id}/change/", mail.get_content())
+
+
+@pytest.mark.parametrize("channel", [Channel.SLACK, Channel.TEAMS])
+def test_chat_links_to_needs_attention_before_the_export(approved_destination: Destination, channel: Channel) -> None:
+    job = situations.unknown(approved_destination)
+    topics = list_topics(list(FeedEvent.objects.filter(job_id=job.id)))
+
+    message = str(as_chat(channel, summarize_topics(topics, None)))
+
+    assert re.findall(r"/admin/([^?]+)", message) == ["attention/", f"exports/exportjob/{job.id}/change/"]
+
+
+def test_email_names_the_organization_to_those_who_have_several(server: MailServer, destination: Destination) -> None:
+    add_user(destination.tenant, "one", TEAM["clerk"])
+    MembershipFactory.create(user=add_user(destination.tenant, "two", TEAM["clerk"]))
+    UserFactory.create(is_superuser=True, email="owner@example.org")
+
+    situations.unknown(destination)
+
+    line = f"Organization: {destination.tenant.name}"
+    named = {name: line in mail.get_content() for name, mail in collect(server).items()}
+    assert named == {"one": False, "two": True, "owner": True}
+
+
+def test_nobody_is_asked_about_imports_that_were_settled_meanwhile(
+    server: MailServer, destination: Destination
+) -> None:
+    manager = signed_in(add_user(destination.tenant, "manager"))
+    add_user(destination.tenant, "administrator")
+    for bring_about in (end_import("Failed"), end_import("Waiting"), stall_source("contacts")):
+        bring_about(destination)
+    run_job("exports.report_late")
+
+    for record in ContactImport.objects.all():
+        manager.post(f"/admin/imports/{record.id}/", {"action": "cancel" if record.status == "Waiting" else "dismiss"})
+
+    mails = collect(server)
+    assert mails.keys() == {"administrator"}
+    assert mails["administrator"].get_content().count("This no longer needs attention.") == 3
+
+
+def test_whoever_ticked_failed_imports_hears_of_all(server: MailServer, destination: Destination) -> None:
+    officer = signed_in(add_user(destination.tenant, "officer"))
+    collect(server)
+    submit_form(officer, f"{SUBSCRIPTIONS}{Subscription.objects.get().id}/change/", kinds=[FeedKind.IMPORT_FAILED])
+
+    end_import("Failed", "contacts")(destination)
+
+    assert collect(server).keys() == {"officer"}
 
 
 def test_subscription_to_deliveries_is_no_choice_about_problems(server: MailServer, destination: Destination) -> None:

@@ -16,9 +16,9 @@ from exports.notifications.topics import Topic
 
 @pytest.mark.parametrize("kind", FeedKind)
 def test_message_has_a_text_and_links_to_a_page(kind: FeedKind) -> None:
-    event = FeedEvent(kind=kind, destination_id=uuid4(), job_id=uuid4(), detail="{braces}")
+    event, other = (FeedEvent(kind=kind, destination_id=uuid4(), job_id=uuid4(), detail="{braces}") for _ in range(2))
 
-    (summary,) = summarize_topics([Topic(kind, None, [event, event])], None)
+    (summary,) = summarize_topics([Topic(kind, None, [event, other], kind.duty.permissions)], None)
 
     assert summary.headline.startswith(f"{kind.label}: ")
     assert summary.explanation.endswith(".")
@@ -28,13 +28,15 @@ def test_message_has_a_text_and_links_to_a_page(kind: FeedKind) -> None:
 
 ROUTINE = {FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED}
 STARTER = {FeedKind.REJECTED, FeedKind.REJECTED_BY_PARTNER, FeedKind.SENT_TWICE}
+IMPORTS = {FeedKind.IMPORT_FAILED, FeedKind.IMPORT_WAITING, FeedKind.SOURCE_STALLED}
 DEFAULT_KINDS = {
     "Export administrators": set(FeedKind) - ROUTINE,
     "Export operators": STARTER | {FeedKind.FAILED, FeedKind.GUARDED},
     "Downloaders": STARTER,
     "Export replacement approvers": {FeedKind.FAILED},
     "Reconciliation staff": {FeedKind.OUTCOME_UNKNOWN, FeedKind.DISPUTED},
-    "Privacy officers": {FeedKind.NOTICE_UNSENT},
+    "Privacy officers": IMPORTS | {FeedKind.NOTICE_UNSENT},
+    "Contact managers": IMPORTS,
 }
 
 

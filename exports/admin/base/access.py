@@ -9,15 +9,17 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.core.exceptions import PermissionDenied
 from django.db.models import Model
-from django.http import Http404, HttpRequest
+from django.http import Http404, HttpRequest, HttpResponseRedirect
+from django.urls import reverse
 from django.utils import timezone
+from django.utils.encoding import escape_uri_path
 
 from exports.access import TenantScope, actor_name, find_tenant_scope
 from exports.conf import get_settings
 from exports.models import AuditEntry, Tenant
 
 TENANT_FIELD = "_tenant"
-"""The name under which the selected tenant's ID is stored in the session and submitted in forms."""
+"""The name under which the selected tenant's ID is stored in the session, submitted in forms and given in links."""
 
 PREVIEW_AUDIT_INTERVAL = timedelta(minutes=10)
 
@@ -97,6 +99,27 @@ def selected_tenant(request: HttpRequest) -> Tenant | None:
     if posted and posted not in tenants:
         raise Http404
     return tenants.get(posted)
+
+
+def follow_tenant_link(request: HttpRequest) -> HttpResponseRedirect | None:
+    """Select the tenant that a link names, and redirect to the same page without it. Return None if it names none.
+
+    A tenant that the user may not access is ignored.
+    """
+    name = TENANT_FIELD
+    if "tenant" in request.GET and request.path == reverse("admin:attention"):
+        name = "tenant"  # Emails of release 2.1 use this name, which means something else on other pages.
+    if request.method != "GET" or name not in request.GET:
+        return None
+
+    tenant_id = request.GET[name]
+    if has_many_tenants(request) and tenant_id in {str(tenant.id) for tenant in available_tenants(request)}:
+        request.session[TENANT_FIELD] = tenant_id
+
+    query = request.GET.copy()
+    del query[name]
+    path = escape_uri_path(request.path)
+    return HttpResponseRedirect(f"{path}?{query.urlencode()}" if query else path)
 
 
 def selected_scope(request: HttpRequest) -> TenantScope:

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django import forms
 from django.contrib import admin
-from django.db.models import Model, Q, QuerySet
+from django.db.models import Exists, Model, OuterRef, Q, QuerySet
 from django.forms import model_to_dict
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
@@ -27,7 +27,7 @@ from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice, RecordType
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
 from exports.feed_kinds import FeedKind
-from exports.models import AuditEntry, Channel, FeedEvent, Subscription, SubscriptionSecret
+from exports.models import AuditEntry, Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret
 from exports.notifications.retries import MAX_REFUSED_EVENTS
 from exports.notifications.subscribe import SECRET_OVERLAP, change_subscription, issue_secret, redeliver, subscribe
 from exports.queries.keyset import Keyset
@@ -183,7 +183,8 @@ class SubscriptionAdmin(ConsoleAdmin):
     )
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Subscription]:
-        return SUBSCRIPTION.filter_visible(request)
+        given_up = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at=None)
+        return SUBSCRIPTION.filter_visible(request).annotate(has_given_up=Exists(given_up))
 
     def has_view_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:  # noqa: ARG002 - the framework's signature
         return may(request, "view_exportjob")
@@ -201,11 +202,11 @@ class SubscriptionAdmin(ConsoleAdmin):
         return f"{subscription.destination or 'All partners'}: {events}"
 
     @admin.display(description="status")
-    def state(self, subscription: Subscription) -> str:
+    def state(self, subscription: Any) -> str:
         if not subscription.is_active:
             return "Disabled"
         if subscription.failing_since is None:
-            return "Enabled"
+            return "Enabled, with undelivered events" if subscription.has_given_up else "Enabled"
         return format_html("Failing since {}", time_tag(subscription.failing_since))
 
 

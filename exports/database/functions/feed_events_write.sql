@@ -30,12 +30,13 @@ BEGIN
             RETURN NULL;
         END IF;
         IF NEW.status <> OLD.status AND NEW.status IN ('Failed', 'Waiting') AND NEW.detail <> '' THEN
-            INSERT INTO public.feed_events (tenant_id, kind, detail) VALUES (NEW.tenant_id, 'import.' || NEW.status, NEW.detail);
+            INSERT INTO public.feed_events (tenant_id, subject_id, kind, detail)
+            VALUES (NEW.tenant_id, NEW.id, 'import.' || NEW.status, NEW.detail);
         END IF;
     WHEN 'schedule_runs' THEN
         IF NEW.outcome IN ('Missed', 'Skipped') THEN
-            INSERT INTO public.feed_events (tenant_id, destination_id, kind, detail)
-            SELECT d.tenant_id, d.id, 'schedule.' || NEW.outcome, to_char(NEW.due_at AT TIME ZONE 'UTC', '"Due "FMDD Mon YYYY HH24:MI" UTC."')
+            INSERT INTO public.feed_events (tenant_id, destination_id, subject_id, kind, detail)
+            SELECT d.tenant_id, d.id, s.id, 'schedule.' || NEW.outcome, to_char(NEW.due_at AT TIME ZONE 'UTC', '"Due "FMDD Mon YYYY HH24:MI" UTC."')
             FROM public.schedules s JOIN public.destinations d ON d.id = s.destination_id WHERE s.id = NEW.schedule_id;
         END IF;
     END CASE;

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import re
 import socketserver
+import threading
 import time
 from contextlib import suppress
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
+from queue import Queue
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -26,6 +28,7 @@ from exports.notifications import sending, watch
 from exports.notifications.subscribe import change_subscription
 from exports.privacy import processing
 from exports.queue.holds import hold_destination
+from exports.support import smtp
 from tests.support import privacy
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.contacts import import_text, run_imports
@@ -43,12 +46,14 @@ from tests.support.rewinds import rewind_database
 from tests.support.roles import role, run_as
 from tests.support.subscriptions import make_due, refresh, send_all
 from tests.support.transitions import cancel
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from config.dev.partner import PartnerAccount
     from exports.models import Destination, Tenant
+    from tests.support.factories import Recipient
     from tests.support.roles import RoleClient
     from tests.support.worker import LocalWorker
 
@@ -154,6 +159,106 @@ def test_email_is_retried_after_server_failure(
         make_due(subscription, failing_since=timezone.now() - timedelta(days=9))
         assert send_all() == 1
         assert len(good.mails) == 1, "email is retried indefinitely"
+
+
+class StallingHandler(socketserver.StreamRequestHandler):
+    """Keeps each message, and calls the server's `stall()` before its reply to the server's `slow_step`."""
+
+    def handle(self) -> None:
+        server: Any = self.server
+        with suppress(OSError):
+            self.wfile.write(b"220 ready\r\n")
+            while step := self.rfile.readline()[:4].decode().upper():
+                if step == "DATA":
+                    self.wfile.write(b"354 go on\r\n")
+                    server.mails.append(b"".join(iter(self.rfile.readline, b".\r\n")))
+                    step = "message"
+                if step == server.slow_step:
+                    server.stall()
+                self.wfile.write(b"250 ok\r\n")
+
+
+def stall_at(server: Any, step: str, stall: Callable[[], object]) -> None:
+    server.RequestHandlerClass, server.slow_step, server.stall = StallingHandler, step, stall
+
+
+def test_server_that_scans_a_message_gets_it_once(
+    server: MailServer, destination: Destination, settings: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    settings.EMAIL_TIMEOUT = 1
+    monkeypatch.setattr("exports.support.smtp.TIMEOUT_SECONDS", 1)
+    stall_at(server, "message", lambda: time.sleep(1.2))
+    subscription = SubscriptionFactory.create(tenant=destination.tenant, by_email=True)
+    cancel(ExportFactory.create(destination=destination))
+
+    send_all()
+    make_due(subscription)
+    send_all()
+
+    assert (len(server.mails), refresh(subscription).failing_since) == (1, None)
+
+
+@pytest.mark.parametrize(("step", "is_sent"), [("RCPT", False), ("message", False), ("QUIT", True)])
+def test_silence_ends_at_the_timeout_of_its_step(
+    server: MailServer,
+    destination: Destination,
+    settings: Any,
+    monkeypatch: pytest.MonkeyPatch,
+    step: str,
+    *,
+    is_sent: bool,
+) -> None:
+    if step == "message":
+        monkeypatch.setattr("exports.support.smtp.ANSWER_TIMEOUT_SECONDS", 0.2)
+    else:
+        settings.EMAIL_TIMEOUT = 1
+    has_given_up = threading.Event()
+    was_silent_until_then: Queue[bool] = Queue()
+    stall_at(server, step, lambda: was_silent_until_then.put(has_given_up.wait(8)))
+    subscription = SubscriptionFactory.create(tenant=destination.tenant, by_email=True)
+    cancel(ExportFactory.create(destination=destination))
+
+    send_all()
+    has_given_up.set()
+
+    assert was_silent_until_then.get(timeout=20)
+    assert (refresh(subscription).failing_since is None) == is_sent
+
+
+def test_longest_email_ends_well_inside_the_lease() -> None:
+    assert sending.LEASE.total_seconds() >= 2 * (smtp.TIMEOUT_SECONDS + smtp.ANSWER_TIMEOUT_SECONDS)
+
+
+def test_silent_server_delays_no_export(
+    server: MailServer, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sending, "MAX_RUN_SECONDS", 0.5)
+    is_delivered = threading.Event()
+    stall_at(server, "message", lambda: is_delivered.wait(30))
+    subscription = SubscriptionFactory.create(tenant=recipient.tenant, by_email=True)
+    cancel(ExportFactory.create(destination=recipient.destination))
+    wait_until(lambda: run_as("worker", sending.run) or bool(server.mails))
+
+    privacy.deliver(recipient, local_worker)
+
+    assert refresh(subscription).lease_expires_at, "The job has returned, and its thread still waits for the answer."
+    is_delivered.set()
+    wait_until(lambda: refresh(subscription).lease_expires_at is None)
+
+
+def test_only_notifications_ask_for_no_automatic_reply(
+    server: MailServer, partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"notices_to": "help@partner.example"})
+    SubscriptionFactory.create(tenant=recipient.tenant, by_email=True)
+    privacy.deliver(recipient, local_worker)
+    privacy.suppress(recipient.tenant, external_id="000003")
+
+    privacy.process_requests()
+    send_all()
+
+    headers = {mail["To"]: mail["Auto-Submitted"] for mail in server.mails}
+    assert headers == {"help@partner.example": None, "vera@example.org": "auto-generated"}
 
 
 def test_unsubscribe_link_requires_post(

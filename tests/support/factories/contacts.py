@@ -1,9 +1,11 @@
 """Factories for contacts, custom fields, imports and database syncs."""
 
+from datetime import timedelta
 from io import BytesIO
 from typing import Any
 
 import factory
+from django.utils import timezone
 from factory.django import DjangoModelFactory
 
 from exports.choices import FieldType, ListKind
@@ -20,6 +22,7 @@ from exports.models import (
     PrivacyNotice,
     Sync,
 )
+from exports.models.imports import StallCause
 from tests.support.factories.accounts import TenantFactory
 
 
@@ -59,10 +62,21 @@ class ContactFactory(DjangoModelFactory[Contact]):
 
 
 class ImportFactory(DjangoModelFactory[ContactImport]):
-    """Creates a contact import that is waiting for confirmation. The import has no file, so it cannot run."""
+    """Creates a contact import that is waiting for confirmation. The import has no file, so it cannot run.
+
+    With `stalled=True`, creates the last import of a source that has brought no changes for too long.
+    """
 
     class Meta:
         model = ContactImport
+
+    class Params:
+        stalled = factory.Trait(
+            status="Completed",
+            finished_at=factory.LazyFunction(lambda: timezone.now() - timedelta(hours=100)),
+            stall_cause=StallCause.NO_CHANGE,
+            stalls_at=factory.LazyFunction(lambda: timezone.now() - timedelta(hours=1)),
+        )
 
     tenant = factory.SubFactory(TenantFactory)
     source = "api"
