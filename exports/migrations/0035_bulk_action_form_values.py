@@ -4,6 +4,6 @@ from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
-    dependencies = [("exports", "0033_default_subscriptions")]
+    dependencies = [("exports", "0034_event_subjects")]
 
     operations = [migrations.AddField(model_name="bulkaction", name="form_values", field=models.JSONField(null=True))]
