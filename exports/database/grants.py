@@ -137,7 +137,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
             "id tenant_id name kind is_enabled archived_at active_contract_id polled_at responses_unread_since"
             " wake_requested_at"
         )
-        | update("name is_enabled archived_at active_contract_id wake_requested_at"),
+        | update("name is_enabled archived_at active_contract_id wake_requested_at polled_at"),
         "contract_drafts": EDIT,
         "destination_contracts": insert(
             "id destination_id version terms reason created_by created_at account location place credential_id"
@@ -314,6 +314,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "destination_secrets": READ,
         "connection_tests": update(TEST_RESULT),
         "creation_requests": {"SELECT": "job_id web_request_id selection_id name column_values"},
+        "cancellation_requests": {"SELECT": "id tenant_id recorded_at"},
+        "recalls": {"SELECT": "job_id request_id state"},
         "file_names": READ,
         "schedule_runs": READ,
         "holds": update(f"{HOLD_END} {HOLD_REASON}"),

@@ -22,7 +22,15 @@ from exports.delivery.evidence import (
     decode,
 )
 from exports.delivery.facts import Case, ExpectedFile
-from exports.models import AuthorizedFile, DestinationContract, ExportAttemptEvent, ExportJob
+from exports.models import (
+    AuthorizedFile,
+    CancellationRequest,
+    DestinationContract,
+    ExportAttemptEvent,
+    ExportJob,
+    Recall,
+    RecallState,
+)
 from exports.states import EventKind, Status
 
 
@@ -124,6 +132,19 @@ def find_shared_names(jobs: Sequence[ExportJob]) -> set[str]:
     )
     counted = same_name.values("expected_file_name").annotate(count=Count("id"))
     return set(counted.filter(count__gt=1).values_list("expected_file_name", flat=True))
+
+
+def find_standing_cancellations(job: ExportJob) -> QuerySet[CancellationRequest]:
+    """Return the requests that came too late to stop the export's file, and still stop its control files.
+
+    They can be about any export with its delivery key. One stands until someone clicks "No need", and does not apply to
+    a replacement that was created after it.
+    """
+    same_key = ExportJob.objects.originals_and_replacements([job.original_id])
+    recalls = Recall.objects.filter(job_id__in=same_key.values("id")).exclude(state=RecallState.NOT_NEEDED)
+    return CancellationRequest.objects.filter(
+        tenant_id=job.tenant_id, id__in=recalls.values("request_id"), recorded_at__gt=job.created_at
+    )
 
 
 def build_case(job: ExportJob, terms: ProofTerms, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:

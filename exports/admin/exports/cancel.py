@@ -34,9 +34,10 @@ from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.admin.status_text import BUSY, BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.files.baseline import resend_all
-from exports.models import CancellationRequest, ExportJob, RecallState
+from exports.models import CancellationRequest, Destination, ExportJob, RecallState
 from exports.queries.deltas import ListRepair, choose_list_repair
 from exports.queries.exports import as_uuid
+from exports.states import Status
 
 OUTCOME_PARAMETER = "cancellation"
 RECALL_ACTIONS = {
@@ -79,7 +80,10 @@ class RecallForm(ActionForm):
 
 
 class RecallView(ExportPage, FormPage[ExportJob]):
-    """Records "I have asked them" or "No need". That dismisses nothing. The first also puts a delta in doubt."""
+    """Records "I have asked them" or "No need". That dismisses nothing.
+
+    For a delta, the first is labelled "I have done both", and puts the file in doubt.
+    """
 
     permission = "view_exportjob"  # The rest depends on the export.
     stale_guard = StaleGuard.NONE  # The answer is about the file, whoever tried to cancel it.
@@ -104,6 +108,9 @@ class RecallView(ExportPage, FormPage[ExportJob]):
                 return
             if repair is ListRepair.REPLACE_LIST:
                 resend_all(self.record.destination_id)
+            if state is RecallState.NOT_NEEDED and self.record.status == Status.OUTCOME_UNKNOWN:
+                # The next poll delivers any control file that the recall has held back, so make it due now.
+                Destination.objects.filter(id=self.record.destination_id).update(polled_at=None)
             audit(self.request, RECALL_ACTIONS[state], self.record)
         if repair is not ListRepair.NONE:
             messages.info(self.request, "Their list is out of date until you or a schedule start the next export.")

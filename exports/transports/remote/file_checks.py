@@ -8,7 +8,7 @@ from exports.delivery.control_files import are_control_files_missing
 from exports.delivery.evidence import Evidence, Found, LaterCheck, Published, encode
 from exports.errors import PartnerUnavailableError
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.queries.delivery_case import load_case
+from exports.queries.delivery_case import find_standing_cancellations, load_case
 from exports.states import Status
 from exports.support.failpoints import failpoint
 from exports.transports.remote.server import ServerTransport, Session
@@ -22,6 +22,8 @@ def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], 
             if case is None:
                 continue
             if job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case):
+                if find_standing_cancellations(job).exists():
+                    continue  # A check would outdate the partner's report, which counts again after "No need".
                 record_intent = partial(_record_intent, job, observed_by=observed_by)
                 published = tuple(transport.publish_missing_files(session, case, job.get_attempt_id(), record_intent))
                 if published:
@@ -39,12 +41,13 @@ def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], 
 def _record_intent(job: ExportJob, record: Evidence, observed_by: str) -> bool:
     """Record the intent to publish a file, and return whether publishing is still allowed.
 
-    The record is saved first. The function then checks that no later export has fenced this attempt.
-    An export that starts fencing after this check will find the record and can remove the temporary file.
+    The record is saved first. The function then checks that no later export has fenced this attempt, and that nobody
+    has cancelled it. An export that starts fencing after this check will find the record and can remove the temporary
+    file.
     """
     _append(job, record, observed_by)
     case = load_case(job)
-    return case is not None and not case.is_fenced
+    return case is not None and not case.is_fenced and not find_standing_cancellations(job).exists()
 
 
 def _append(job: ExportJob, record: Evidence, observed_by: str) -> None:

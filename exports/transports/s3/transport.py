@@ -98,7 +98,7 @@ class S3Transport(RemoteTransport[S3Session]):
     ) -> Iterator[PublishedFile]:
         def announce(intent: AboutToPublish) -> None:
             if not record(intent):
-                raise NotSentError("A later export has started, so the control file was not delivered.")
+                raise NotSentError("A later export or a cancellation has stopped the control file.")
 
         missing = find_missing_files(case)
         for file, control in zip(case.files[1:], self._terms.control_files, strict=True):

@@ -29,8 +29,8 @@ def deliver_missing_files(
         session: An SFTP session that was opened with `terms`.
         terms: Those of the attempt's contract version.
         attempt_id: The attempt's ID, which is used in temporary file names.
-        record_intent: A callback that saves `AboutToPublish` evidence for each file. If a later export
-            has fenced the attempt, the callback returns False and the file is not published.
+        record_intent: A callback that saves `AboutToPublish` evidence for each file. If the attempt
+            may no longer publish, the callback returns False and the file is not published.
     """
     missing = find_missing_files(case)
     directly = terms.publishing is Publishing.DIRECT
