@@ -1,22 +1,25 @@
 """Finds out how a partner gets the changes of a delta file that failed, or that it deleted unused (invariant I12)."""
 
 from collections.abc import Collection
+from datetime import datetime
 from enum import Enum, auto
 from uuid import UUID
 
-from django.db.models import Case, Exists, OuterRef, Subquery, When
+from django.db.models import Case, Exists, Min, OuterRef, Subquery, When
 
 from exports.contracts.versions import read_contract
-from exports.models import DeltaFile, DeltaRow, DestinationContract, ExportAttemptEvent, ExportJob
+from exports.models import DeltaFile, DeltaRow, Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 
 
 class ListRepair(Enum):
-    """What makes a partner's list right again, after it has deleted a file without using it."""
+    """What makes a partner's list right again, after it was asked not to use a file."""
 
     NONE = auto()
     """The file is no delta, or later files have superseded all of it."""
     REPEAT_CHANGES = auto()
+    REPEAT_WITHOUT_REMOVALS = auto()
+    """The contract has no removal rows, so no file can undo what the partner has already used."""
     REPLACE_LIST = auto()
     """A removal cannot be repeated, so the partner must start again from a file that has everyone."""
 
@@ -32,7 +35,18 @@ def choose_list_repair(job: ExportJob) -> ListRepair:
     rows = DeltaRow.objects.filter(file_id=file.id)
     if file.has_forgotten_removals or (contract.omit_removals and rows.filter(row_hash=None).exists()):
         return ListRepair.REPLACE_LIST
-    return ListRepair.REPEAT_CHANGES if rows.exists() else ListRepair.NONE
+    if not rows.exists():
+        return ListRepair.NONE
+    return ListRepair.REPEAT_WITHOUT_REMOVALS if contract.omit_removals else ListRepair.REPEAT_CHANGES
+
+
+def find_next_run(partner: Destination) -> datetime | None:
+    """Return when a partner's next file can be built without anyone's click. The time is past if an export waits."""
+    if not partner.is_enabled:
+        return None
+    waiting = ExportJob.objects.filter(destination_id=partner.id, status__in=(Status.QUEUED, Status.RUNNING))
+    times = (waiting.aggregate(at=Min("created_at"))["at"], partner.schedules.aggregate(at=Min("next_run_at"))["at"])
+    return min(filter(None, times), default=None)
 
 
 def select_repeating_export() -> Case:

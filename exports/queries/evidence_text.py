@@ -9,6 +9,7 @@ from enum import StrEnum
 from typing import Final, assert_never
 
 from django.template.defaultfilters import filesizeformat
+from django.utils.text import capfirst
 
 from exports.actor_names import ActorKind
 from exports.choices import Proof
@@ -179,6 +180,11 @@ def quote(text: str) -> str:
     return f": “{text.rstrip('.')}”" if text else ""
 
 
+def as_sentence(text: str) -> str:
+    """Give a recorded cause, such as "the server closed the connection", a capital and a full stop."""
+    return f"{capfirst(text.rstrip('.'))}." if text else ""
+
+
 def failure_detail(job: ExportJob, history: History | None = None) -> str:
     """Return the cause of an export's failure or unknown outcome, and the suggested next step.
 
@@ -318,7 +324,7 @@ def find_cause(history: History) -> str:
     for record in reversed(records):
         match record:
             case evidence.NotPublished(text=text) | evidence.Interrupted(text=text) if text:
-                return f"{text.rstrip('.')}."
+                return as_sentence(text)
             case evidence.Published():
                 return _describe_last_step(record, is_direct=is_direct)
     return "Sending ended before its result was recorded."
@@ -330,7 +336,7 @@ def _describe_last_step(record: evidence.Published, *, is_direct: bool) -> str:
     data, *control_files = (file.response for file in record.files)
     match data.reply:
         case evidence.Reply.NO_RESPONSE if data.code:
-            return f"Their server did not confirm the file. {data.text}"
+            return f"Their server did not confirm the file. {as_sentence(data.text)}".rstrip()
         case evidence.Reply.NO_RESPONSE if is_direct:
             return "The connection broke while we were sending."
         case evidence.Reply.NO_RESPONSE:

@@ -140,11 +140,14 @@ class AnswerForm(ActionForm):
         error_messages={"required": "To correct the record against its proof, confirm that the proof is wrong."},
     )
 
-    def __init__(self, data: QueryDict | None, *, case: AttemptCase, actor: str, may_decide: bool) -> None:
+    def __init__(
+        self, data: QueryDict | None, *, case: AttemptCase, actor: str, approvers: str, may_decide: bool
+    ) -> None:
         job = case.job
         super().__init__(data, initial={"attempt_id": job.attempt_id, "recorded_status": job.status})
         self.case = case
         self.actor = actor
+        self.approvers = approvers
         self.may_decide = may_decide
         self.other_outcomes = OTHER_OUTCOMES[job.status] if may_decide else ()
         if case.open_answer:
@@ -166,7 +169,7 @@ class AnswerForm(ActionForm):
         choices = {}
         for answer in (*list_answers(self.case), NO_ANSWER):
             answered = self.case.with_records(self._list_new_records(answer))
-            choices[str(answer)] = describe_choice(answer, answered, may_decide=self.may_decide)
+            choices[str(answer)] = describe_choice(answer, answered, self.approvers, may_decide=self.may_decide)
         return choices
 
     @property
@@ -186,7 +189,7 @@ class AnswerForm(ActionForm):
     @property
     def other_buttons(self) -> list[OtherButton]:
         return [
-            OtherButton(outcome, BUTTONS[outcome], describe_consequence(NO_ANSWER, self.case, outcome))
+            OtherButton(outcome, BUTTONS[outcome], describe_consequence(NO_ANSWER, self.case, outcome, self.approvers))
             for outcome in self.other_outcomes
         ]
 

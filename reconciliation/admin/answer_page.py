@@ -8,6 +8,8 @@ from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 
+from exports.admin.base.access import may
+from exports.admin.base.colleagues import name_colleagues
 from exports.admin.base.forms import posted_data
 from exports.admin.base.reauthentication import require_reauthentication
 from exports.admin.base.stale_forms import StaleGuard
@@ -80,14 +82,28 @@ class AnswerPage(ExportAction):
         return TITLES.get(self.record.status, "Did {} arrive?").format(self.subject)
 
     def get_banner(self) -> Banner | None:
-        unfilled = AnswerForm(None, case=self.case, actor=self.actor, may_decide=self.may_decide)
+        unfilled = AnswerForm(
+            None, case=self.case, actor=self.actor, approvers=self.approvers, may_decide=self.may_decide
+        )
         does_yes_decide = unfilled.choices[ArrivalAnswer.RECEIVED].outcome is Status.COMPLETED
         is_original = self.record.replaces_job_id is None
         return write_replacement_warning(self.steps, does_yes_stop_it=does_yes_decide and is_original)
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        data = posted_data(self.request)
-        return {"data": data, "case": self.case, "actor": self.actor, "may_decide": self.may_decide}
+        return {
+            "data": posted_data(self.request),
+            "case": self.case,
+            "actor": self.actor,
+            "approvers": self.approvers,
+            "may_decide": self.may_decide,
+        }
+
+    @cached_property
+    def approvers(self) -> str:
+        """Who decides whether a file that did not arrive is sent again."""
+        if may(self.request, "replace_exportjob"):
+            return "you"
+        return name_colleagues(self.request, self.record.tenant_id, "replace_exportjob") or "an approver"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         history = self.history

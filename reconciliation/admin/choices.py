@@ -3,10 +3,12 @@
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
+from exports.admin.exports.partner_message import describe_sending_time
 from exports.delivery.control_files import are_control_files_missing
-from exports.delivery.proof_rules import UNPROVEN
+from exports.delivery.proof_rules import UNPROVEN, Conclusion, evaluate_file, find_missing_files
 from exports.delivery.statements import find_current_statement
-from exports.queries.evidence_text import name_outcome
+from exports.queries.delivery_case import find_standing_cancellations
+from exports.queries.evidence_text import format_actor, name_outcome
 from exports.states import UNFINISHED, Status
 from reconciliation.answers import SHARED_NAME, ArrivalAnswer, choose_outcome
 from reconciliation.case import AttemptCase, describe_needed_proof
@@ -53,20 +55,21 @@ def list_answers(case: AttemptCase) -> list[ArrivalAnswer]:
     return [answer for answer in ArrivalAnswer if answer is not ArrivalAnswer.INCOMPLETE or has_control_files]
 
 
-def describe_choice(answer: str, case: AttemptCase, *, may_decide: bool) -> Choice:
+def describe_choice(answer: str, case: AttemptCase, approvers: str, *, may_decide: bool) -> Choice:
     """Say what follows from an answer, or from `NO_ANSWER`. `case` already includes it."""
     outcome = choose_outcome(answer, case) if may_decide else None
     labels = DOWNLOAD_LABELS if case.job.destination.traits.stores_files else LABELS
-    consequence = describe_consequence(answer, case, outcome)
+    consequence = describe_consequence(answer, case, outcome, approvers)
     warnings = tuple(_list_warnings(answer, case, outcome, may_decide=may_decide))
     return Choice(labels.get(answer, ""), case, outcome, consequence, warnings)
 
 
-def describe_consequence(answer: str, case: AttemptCase, outcome: Status | None) -> str:
-    return " ".join(_list_consequences(answer, case, outcome))
+def describe_consequence(answer: str, case: AttemptCase, outcome: Status | None, approvers: str) -> str:
+    """`approvers` names who may replace the export, such as "you" or "ruth or tom"."""
+    return " ".join(_list_consequences(answer, case, outcome, approvers))
 
 
-def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None) -> Iterator[str]:
+def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None, approvers: str) -> Iterator[str]:
     job = case.job
     replacement = case.history.replacement
     has_running_replacement = replacement is not None and replacement.status in UNFINISHED
@@ -85,13 +88,45 @@ def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None) -
     elif outcome is None and is_unknown:
         yield "The outcome stays unknown."
 
-    if outcome is Status.FAILED and case.may_be_replaced:
-        yield "It can then be replaced, and they may get no privacy notices about it."
-    elif outcome is Status.FAILED:
-        yield "They may then get no privacy notices about it."
+    if outcome is Status.FAILED:
+        yield from _list_consequences_of_failure(answer, case, approvers)
     elif outcome is None and answer == ArrivalAnswer.INCOMPLETE:
-        can_deliver = is_unknown and are_control_files_missing(case.answered_delivery)
-        yield "We try to deliver the control file." if can_deliver else "The control file can no longer be delivered."
+        yield _say_whether_control_file_follows(case)
+
+
+def _list_consequences_of_failure(answer: str, case: AttemptCase, approvers: str) -> Iterator[str]:
+    if case.may_be_replaced:
+        yield f"Nothing is sent again by itself. Next, {approvers} can decide whether to send it again."
+    elif case.history.replacement is None:
+        yield "We will not resend this file."
+
+    # A file that is recorded as not delivered may get no privacy notices.
+    risk = "people could be contacted twice, or after they have opted out."
+    if answer == ArrivalAnswer.MISSING and not case.job.destination.traits.stores_files:
+        yield f"Go on only if they checked their log after we sent it, {describe_sending_time(case.job)}."
+        yield f"Otherwise {risk}"
+    else:
+        yield f"If it did arrive, {risk}"
+
+
+def _say_whether_control_file_follows(case: AttemptCase) -> str:
+    """Promise only what `check_files()` tries at the next poll."""
+    job = case.job
+    delivery = case.answered_delivery
+    is_polled = job.status == Status.OUTCOME_UNKNOWN and not job.destination.archived_at
+    if not (is_polled and delivery and are_control_files_missing(delivery)):
+        return "The control file can no longer be delivered."
+
+    withheld = "We do not deliver the control file, which would tell their system to load the data"
+    if request := find_standing_cancellations(job).order_by("recorded_at").last():
+        is_mistake = case.history.is_mistake_report(request)
+        deed = "reported this export as a mistake" if is_mistake else "tried to cancel this export"
+        return f"{withheld}: {format_actor(request.requested_by)} {deed}."
+    if evaluate_file(delivery, delivery.files[0]).conclusion is not Conclusion.COMPLETED:
+        return f"{withheld}: our own records do not show that the data arrived complete."
+    if not find_missing_files(delivery):
+        return "Our records show that the control file was delivered, so we do not send it again."
+    return "We try to deliver the control file."
 
 
 def _list_warnings(answer: str, case: AttemptCase, outcome: Status | None, *, may_decide: bool) -> Iterator[str]:

@@ -64,7 +64,7 @@ class CopyButton:
 
     label: str
     text: str
-    style: ClassVar = Style.PRIMARY
+    style: Style = Style.PRIMARY
 
 
 Button = LinkButton | SubmitButton | FormButton | CopyButton

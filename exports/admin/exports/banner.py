@@ -45,9 +45,9 @@ from exports.delivery import evidence
 from exports.models import CancellationRequest, DuplicateState, ExportJob, Hold, RecallState
 from exports.operations import health
 from exports.queries import evidence_text
-from exports.queries.deltas import ListRepair, choose_list_repair
+from exports.queries.deltas import ListRepair, choose_list_repair, find_next_run
 from exports.queries.duplicates import Duplicate
-from exports.queries.evidence_text import NOTHING_SENT, format_actor, format_size, quote
+from exports.queries.evidence_text import NOTHING_SENT, as_sentence, format_actor, format_size, quote
 from exports.queries.history import History, load_history
 from exports.queries.holds import ActiveHold
 from exports.states import UNDELIVERED, CancellationOutcome, EventKind, FailureReason, Status
@@ -63,13 +63,26 @@ NO_LONGER_PROVED: Final = "Our records no longer show that nothing was delivered
 NOT_THE_REPLACEMENT: Final = "Cancelling this export does not stop its replacement."
 REPEAT_DELETED_CHANGES: Final = "If you ask them, record that on the export's page, so that its changes are repeated."
 REPLACE_LIST_PARAMETER: Final = "replace_list"
-"""In the address of "I have asked them", if the banner said to have the partner's list replaced."""
+"""In the address of "I have done both", if the banner said to have the partner's list replaced."""
 CANNOT_TAKE_BACK: Final = (
     "We cannot take these files back. If one was a mistake, ask that partner to delete it without using it."
 )
 TWO_FILES: Final = (
     "They may have two files of this name. If nothing should have been sent, both must go. Otherwise, they keep one."
 )
+NOT_ASKED: Final = "I have not asked them, and they may use it"
+REPAIRS: Final = {
+    ListRepair.REPEAT_CHANGES: ("", "puts their list right, even if they have used this one"),
+    ListRepair.REPEAT_WITHOUT_REMOVALS: (
+        "If they have used it, they must undo that themselves, because our files remove nobody.",
+        "repeats the changes that still apply",
+    ),
+    ListRepair.REPLACE_LIST: (
+        "We can no longer repeat all its removals, so also ask them to replace their list.",
+        "has everyone who belongs on their list",
+    ),
+}
+"""What else to tell a partner about a recalled file of changes, and what its next file then does."""
 REPLACEMENT_FATES: Final[dict[str, str]] = {
     Status.QUEUED: "is waiting",
     Status.RUNNING: "is being prepared",
@@ -92,9 +105,18 @@ class Story(NamedTuple):
         return self.summary or self.heading
 
 
+class TodoPart(NamedTuple):
+    sentence: str
+    detail: str
+    buttons: tuple[Button, ...] = ()
+
+
 class Todo(NamedTuple):
+    """What to do. Any `parts` are numbered, and `sentence` then says what follows them."""
+
     sentence: str = ""
     buttons: tuple[Button, ...] = ()
+    parts: tuple[TodoPart, ...] = ()
 
 
 NOTHING_TO_DO: Final = Todo()
@@ -165,7 +187,7 @@ def write_cancel_banner(steps: NextSteps) -> Banner:
 def write_replace_banner(steps: NextSteps, *, has_buttons: bool) -> Banner:
     """Return the banner of "Replace", which suggests any step that is better than replacing."""
     banner = _write_replace_banner(steps)
-    return banner if has_buttons else replace(banner, todo=Todo(banner.todo.sentence))
+    return banner if has_buttons else replace(banner, todo=banner.todo._replace(buttons=()))
 
 
 def _write_replace_banner(steps: NextSteps) -> Banner:
@@ -195,7 +217,7 @@ def _write_replace_banner(steps: NextSteps) -> Banner:
     todo = _write_todo(steps)
     if is_suggested and (undenied := situation.undenied_deliveries):
         todo = _ask_and_pass_on(steps, undenied[-1].history)
-    elif is_suggested and situation.unproved_deliveries:
+    elif is_suggested and situation.unproved_deliveries and not situation.replacement_cancellation:
         todo = Todo("If you trust their answer, send the replacement below.")
     elif is_suggested:
         todo = _ask_before_sending(situation)
@@ -333,6 +355,8 @@ def tell_story(situation: Situation, *, may_have_been_sent: bool = False) -> Sto
         return _tell_too_late(situation, request)
     if duplicate := situation.open_duplicate:
         return _tell_sent_twice(duplicate)
+    if duplicate := situation.closed_duplicate:
+        return _tell_closed_duplicate(situation, duplicate)
     if situation.is_disputed:
         return _tell_disputed(history)
 
@@ -410,10 +434,13 @@ def _announce_start(subject: str, start: datetime) -> str:
 def _tell_cancelled(heading: str, request: CancellationRequest | None) -> Story:
     if request is None:
         return Story(heading)
+    summary = f"By {format_actor(request.requested_by)}{quote(request.reason or '')}"
+    return Story(heading, (_say_who(request, "cancelled it"),), summary)
+
+
+def _say_who(request: CancellationRequest, deed: str) -> str:
     requester = format_actor(request.requested_by)
-    reason = quote(request.reason or "")
-    why = format_html("{} cancelled it at {}{}.", requester, moment_tag(request.recorded_at), reason)
-    return Story(heading, (why,), f"By {requester}{reason}")
+    return format_html("{} {} at {}{}.", requester, deed, moment_tag(request.recorded_at), quote(request.reason or ""))
 
 
 def describe_progress(history: History) -> str:
@@ -434,7 +461,7 @@ def _tell_sending(situation: Situation) -> Story:
 
     retrying = (_say_until_when(history), TOO_LATE_NOW)
     if refused := evidence_text.find_server_refusal(history):
-        why = refused.text
+        why = as_sentence(refused.text)
         if refused.refusal and refused.refusal.reply:
             conclusion = ", so its disk may be full" if refused.refusal.may_be_full else ""
             why = f"It says “{refused.refusal.reply}”{conclusion}."
@@ -488,6 +515,12 @@ def _tell_stored(situation: Situation) -> Story:
 
 def _tell_too_late(situation: Situation, request: CancellationRequest) -> Story:
     job = situation.job
+    summary = "Too late to cancel: ask them to delete it"
+    is_delivered = job.status == Status.COMPLETED and not situation.is_disputed
+    if situation.history.is_delta and situation.history.is_mistake_report(request):
+        heading = f"This file was a mistake, and {name_holder(job)} {'has' if is_delivered else 'may have'} it"
+        return Story(heading, (_say_who(request, "reported that"),), summary)
+
     match situation.status_badge:
         case status_text.DOWNLOADED:
             fate = "was downloaded"
@@ -495,7 +528,7 @@ def _tell_too_late(situation: Situation, request: CancellationRequest) -> Story:
             fate = "was prepared for download"
         case _ if job.status == Status.DELIVERING:
             fate = "may arrive"
-        case _ if job.status == Status.COMPLETED and not situation.is_disputed:
+        case _ if is_delivered:
             fate = "was delivered"
         case _:
             fate = "may have arrived"
@@ -509,10 +542,25 @@ def _tell_too_late(situation: Situation, request: CancellationRequest) -> Story:
         why = format_html("{} tried to cancel at {}, but {}.", requester, moment_tag(request.recorded_at), began)
     file = situation.history.stored_file
     downloads = "No download is recorded yet." if file and not file.downloads.all() else ""
-    return Story(f"Too late to cancel: the file {fate}", (why, downloads), "Too late to cancel: ask them to delete it")
+    return Story(f"Too late to cancel: the file {fate}", (why, downloads), summary)
 
 
 def _tell_sent_twice(duplicate: Duplicate) -> Story:
+    why = (*_describe_both_files(duplicate), "These people could be contacted twice.")
+    return Story(announce_duplicate(duplicate), why, "Ask them to use only one of the two files")
+
+
+def _tell_closed_duplicate(situation: Situation, duplicate: Duplicate) -> Story:
+    closure = duplicate.replacement.duplicate_closure
+    assert closure is not None  # noqa: S101 - see `Situation.closed_duplicate`
+    verb = "asked" if closure.state == DuplicateState.ASKED else "saw no need to ask"
+    heading = f"{format_actor(closure.closed_by)} {verb} {situation.job.destination.name} to use only one of two files"
+    record = "Our record of the first file still says “not delivered”." if situation.is_undelivered else ""
+    rest = "There is nothing more to do." if situation.is_dismissed else ""
+    return Story(heading, (*_describe_both_files(duplicate), record, rest), heading)
+
+
+def _describe_both_files(duplicate: Duplicate) -> list[str]:
     first = "The first file is recorded as delivered."
     if duplicate.yes:
         file = "a file like the first" if duplicate.is_other_file_described else "the first file"
@@ -523,8 +571,7 @@ def _tell_sent_twice(duplicate: Duplicate) -> Story:
     ]
     if duplicate.may_have_overwritten:
         why.append("It was allowed to overwrite the first file, but they may have picked that up before.")
-    why.append("These people could be contacted twice.")
-    return Story(announce_duplicate(duplicate), tuple(why), "Ask them to use only one of the two files")
+    return why
 
 
 def announce_duplicate(duplicate: Duplicate) -> str:
@@ -573,7 +620,8 @@ def _tell_not_delivered(history: History) -> Story:
 
     heading = "Their disk may be full" if refused.refusal.may_be_full else "Their server refused the file"
     reply = refused.refusal.reply
-    return Story(heading, (f"Their server refused the file with “{reply}”." if reply else refused.text,), heading)
+    why = f"Their server refused the file with “{reply}”." if reply else as_sentence(refused.text)
+    return Story(heading, (why,), heading)
 
 
 def _tell_not_needed(situation: Situation, heading: str, *, may_have_been_sent: bool) -> Story:
@@ -760,9 +808,9 @@ def _warn_of_restore(situation: Situation) -> str:
 def _list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> Iterator[str]:
     """Yield what else someone must know who thinks of sending the export again."""
     job = situation.job
-    if situation.open_duplicate:
+    if situation.open_duplicate or situation.closed_duplicate:
         return
-    yield from _describe_replacement(situation)
+    yield from _describe_replacement(situation, is_cause_told=is_cause_told)
     if not situation.is_undelivered and job.status != Status.OUTCOME_UNKNOWN:
         if situation.is_dismissed:
             yield "This warning was dismissed."
@@ -783,7 +831,10 @@ def _list_circumstances(situation: Situation, *, is_cause_told: bool = False) ->
         yield "It was dismissed."
 
 
-def _describe_replacement(situation: Situation) -> Iterator[str]:
+def _describe_replacement(situation: Situation, *, is_cause_told: bool) -> Iterator[str]:
+    is_own_story = is_cause_told and situation is situation.same_key[-1]
+    if not is_own_story and (cancellation := say_who_cancelled_replacement(situation)):
+        yield cancellation
     replacement = situation.replacement
     if replacement and replacement.created_at > situation.job.created_at:
         waiting = situation.stoppable_replacement
@@ -793,10 +844,13 @@ def _describe_replacement(situation: Situation) -> Iterator[str]:
 
 def _say_who_tried_to_cancel(situation: Situation, request: CancellationRequest) -> str:
     is_mistake = any(other.history.is_mistake_report(request) for other in situation.same_key)
-    deed = "reported it as a mistake" if is_mistake else "tried to cancel it"
-    requester = format_actor(request.requested_by)
-    reason = quote(request.reason or "")
-    return format_html("{} {} at {}{}.", requester, deed, moment_tag(request.recorded_at), reason)
+    return _say_who(request, "reported it as a mistake" if is_mistake else "tried to cancel it")
+
+
+def say_who_cancelled_replacement(situation: Situation) -> str:
+    """Return an empty string unless the latest replacement was cancelled."""
+    request = situation.replacement_cancellation
+    return _say_who(request, "cancelled the replacement") if request else ""
 
 
 def describe_name_conflict(situation: Situation, *, is_cause_told: bool = False) -> Iterator[str]:
@@ -882,6 +936,8 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             return Todo(
                 _join(request, _assign(steps, "replace the export", "Then")), buttons or _offer_refusal_email(history)
             )
+        case Task.REPLACE if situation.replacement_cancellation:
+            return Todo(_assign(steps, "replace it", "If it should be sent after all,"), buttons)
         case Task.REPLACE:
             return Todo(_assign(steps, "replace it", "To send it again,"), buttons)
         case Task.RUN_AGAIN if situation.awaits_next_delta:
@@ -897,18 +953,58 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
 def _write_recall_todo(steps: NextSteps) -> Todo:
     job = steps.situation.job
     repair = choose_list_repair(job)
-    sentence = _join(_ask_to_delete(steps), _advise_on_deleted_changes(steps, repair))
     has_other_copy = bool(steps.situation.other_deliveries)
     email = partner_message.write_deletion_email(steps.situation.history, repair, has_other_copy=has_other_copy)
+    if repair is not ListRepair.NONE:
+        return _write_repair_todo(steps, repair, email)
+
+    sentence = _ask_to_delete(steps)
     buttons: list[Button] = [CopyButton(COPY_EMAIL, email)]
     if steps.may_cancel:
-        url = export_url(job.id, "cancel_recall")
-        if repair is ListRepair.REPLACE_LIST:
-            url += f"?{REPLACE_LIST_PARAMETER}"
-        buttons += _offer_to_close(url, RecallState)
+        buttons += _offer_to_close(export_url(job.id, "cancel_recall"), RecallState)
     elif names := name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions):
         sentence = _join(sentence, f"Tell {names} when you have.")
     return Todo(sentence, (*buttons, *_suggest(steps.suggested, Style.LINK)))
+
+
+def _write_repair_todo(steps: NextSteps, repair: ListRepair, email: str) -> Todo:
+    """Advise on a recalled file of changes. Repeating them is right whether or not the partner has used it."""
+    history = steps.situation.history
+    job = history.job
+    request, effect = REPAIRS[repair]
+    warning = _ask(history, format_html("not to use {}", file_tag(history)))
+    pause = "pause" if may(steps.request, "add_hold") else "to pause"
+    fix = advise(steps.request, job.tenant_id, "add_hold", f"fix what was wrong, or {pause} {job.destination.name}")
+    parts = (
+        TodoPart(warning, request, (CopyButton(COPY_EMAIL, email, Style.LINK),)),
+        TodoPart(
+            _join(fix, _say_when_next_file_starts(job)),
+            "Otherwise the next file repeats the mistake. A pause also holds back opt-outs.",
+        ),
+    )
+    suggestion = _suggest(steps.suggested, Style.LINK)
+    if not steps.may_cancel:
+        names = name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions)
+        return Todo(f"Tell {names} when you have done both." if names else "", suggestion, parts)
+
+    url = export_url(job.id, "cancel_recall")
+    if repair is ListRepair.REPLACE_LIST:
+        url += f"?{REPLACE_LIST_PARAMETER}"
+    buttons = (
+        SubmitButton("I have done both", Style.PRIMARY, "state", RecallState.ASKED, url, BANNER_FORM),
+        SubmitButton(NOT_ASKED, Style.LINK, "state", RecallState.NOT_NEEDED, url, BANNER_FORM),
+    )
+    sentence = f"After you click below, and once it is fixed, the next file {effect}."
+    return Todo(f"{sentence} Click even if nothing needed fixing.", (*buttons, *suggestion), parts)
+
+
+def _say_when_next_file_starts(job: ExportJob) -> str:
+    next_run = find_next_run(job.destination)
+    if next_run is None:
+        return ""
+    if next_run <= timezone.now():
+        return "Do that now, because the next export is already due."
+    return format_html("Do that before the next run, at {}.", moment_tag(next_run))
 
 
 def _write_duplicate_todo(steps: NextSteps, duplicate: Duplicate) -> Todo:
@@ -954,26 +1050,6 @@ def _ask_to_delete(steps: NextSteps) -> str:
     return _join(_ask(history, request), TWO_FILES if situation.other_deliveries else "")
 
 
-def _advise_on_deleted_changes(steps: NextSteps, repair: ListRepair) -> str:
-    """Say beforehand what "I have asked them" does to a partner's next file of changes."""
-    if repair is ListRepair.NONE:
-        return ""
-    request = ""
-    effect = "repeats its changes"
-    if repair is ListRepair.REPLACE_LIST:
-        request = "We can no longer repeat all its removals, so also ask them to replace their list."
-        effect = "has everyone"
-    if not steps.may_cancel:
-        return request
-    tenant_id = steps.situation.job.tenant_id
-    return _join(
-        request,
-        f"After “I have asked them”, the next file {effect}.",
-        advise(steps.request, tenant_id, "add_hold", "correct the selection or pause the partner first"),
-        "If they have already used the file, choose “No need”. A corrected selection then puts their list right.",
-    )
-
-
 def _ask_and_pass_on(steps: NextSteps, history: History, step: StepLink | None = None) -> Todo:
     """Have the partner asked whether a file arrived. `step` is where this user records the answer, if it is known."""
     if step is None:
@@ -998,13 +1074,26 @@ def _ask_whether_it_arrived(history: History) -> str:
 
 
 def _ask_before_sending(situation: Situation) -> Todo:
-    then = "Send it again only if they did not."
+    unless = _warn_of_lost_cancellation(situation)
+    then = f"Send it again only if they did not{unless}."
     sent = [other.history for other in situation.same_key if other.job.delivery_authorized_at]
     if not sent:  # The record of the file's name may be lost too.
         return Todo(_join(_ask(situation.history, "whether they received a file of this export"), then))
     if sent[-1].found_file:
-        then = "Send it again only if it is not."
+        then = f"Send it again only if it is not{unless}."
     return Todo(_join(_ask_whether_it_arrived(sent[-1]), then), _offer_arrival_email(sent[-1]))
+
+
+def _warn_of_lost_cancellation(situation: Situation) -> str:
+    """Return a further condition for sending again, if a restore may have lost a request to cancel."""
+    history = situation.history
+    if not situation.is_rewound:
+        return ""
+    if not (history.cancellation or history.stop_request):
+        return ", and nobody cancelled it"
+    # The banner names one cancellation. If that came after the restore, as the review's does, another may be lost.
+    is_later = bool(evidence_text.describe_lost_delivery(history))
+    return ", and nobody cancelled it before the restore or failover" if is_later else ""
 
 
 def _offer_arrival_email(history: History) -> tuple[Button, ...]:

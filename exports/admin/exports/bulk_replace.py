@@ -13,6 +13,7 @@ from uuid import UUID
 from django import forms
 from django.core.exceptions import ValidationError
 from django.http import QueryDict
+from django.utils.html import format_html
 
 from exports.actions import bulk_action
 from exports.actions.bulk_action import ReplacementProposal, summarize_records
@@ -20,7 +21,7 @@ from exports.admin.base.colleagues import advise
 from exports.admin.base.formats import counted
 from exports.admin.base.forms import MAX_REASON_LENGTH, ActionForm, short_text
 from exports.admin.base.lists import PAGE_SIZE
-from exports.admin.exports.banner import tell_story
+from exports.admin.exports.banner import say_who_cancelled_replacement, tell_story
 from exports.admin.exports.news import describe_news
 from exports.admin.exports.next_steps import NextSteps, Task
 from exports.admin.exports.partner_message import find_contact, name_holder
@@ -91,6 +92,8 @@ def is_replacement_advised(steps: NextSteps) -> bool:
         return False
     if not situation.may_have_arrived:
         return True
+    if situation.replacement_cancellation:  # Perhaps because the partner has found the first file.
+        return False
     return bool(situation.unproved_deliveries) and not situation.undenied_deliveries
 
 
@@ -182,7 +185,13 @@ def _find_better_step(situation: Situation) -> Omission:
     elif situation.is_made_up_for:
         return Omission(bulk_action.SAME_MAILING, "Another export of this mailing has taken its place")
     whom = find_contact(situation.job) or name_holder(situation.job)
-    return Omission(bulk_action.MAY_HAVE_ARRIVED, f"It may have arrived. First ask {whom}.")
+    note = f"It may have arrived. First ask {whom}."
+    return Omission(bulk_action.MAY_HAVE_ARRIVED, _add_cancellation(note, situation))
+
+
+def _add_cancellation(note: str, situation: Situation) -> str:
+    cancellation = say_who_cancelled_replacement(situation)
+    return format_html("{}. {}", note.rstrip("."), cancellation) if cancellation else note
 
 
 def _write_note(situation: Situation, repeated_name: str | None) -> str:
@@ -193,10 +202,10 @@ def _write_note(situation: Situation, repeated_name: str | None) -> str:
         answer = find_partner_answer(denied)
         if news := answer and describe_news(answer, denied):
             note = f"Never received ({news.source})"
-    if repeated_name is None:
-        return note
-    other = f"“{repeated_name}”" if repeated_name else "another export"
-    return f"{note.rstrip('.')}. Same people as {other}."
+    if repeated_name is not None:
+        other = f"“{repeated_name}”" if repeated_name else "another export"
+        note = f"{note.rstrip('.')}. Same people as {other}."
+    return note if situation is situation.same_key[-1] else _add_cancellation(note, situation)
 
 
 def _summarize(situation: Situation) -> str:
@@ -240,11 +249,10 @@ class RiskForm(ActionForm):
     @property
     def title(self) -> str:
         partner = self.risk.partner.name
+        count = len(self.rows)
         if self.risk.may_have_arrived:
-            reason = f"{partner} says that {'it' if len(self.rows) == 1 else 'they'} never arrived"
-        else:
-            reason = f"not delivered, but another export to {partner} has the same people"
-        return f"Your choice ({len(self.rows):,}): {reason}"
+            return f"{partner} says that {'this one' if count == 1 else f'these {count:,}'} never arrived"
+        return f"Not delivered ({count:,}), but another export to {partner} has the same people"
 
     def list_warnings(self) -> Iterator[str]:
         partner = self.risk.partner.name
@@ -290,11 +298,20 @@ class BulkReplaceForm(ActionForm):
 
     @property
     def button(self) -> str:
-        """The label that is true whatever is ticked. console.js replaces it with the total."""
+        """The label that is true whatever is ticked. console.js replaces it with any total above zero."""
         if not self.plan.unsent:
             return "Send the ticked replacements"
         label = f"Send {counted(len(self.plan.unsent), 'replacement')}"
         return f"{label} and any that you ticked" if self.risk_forms else label
+
+    @property
+    def missing_tick(self) -> str:
+        """What stands beside the button. The style sheet hides it once every group is ticked."""
+        if len(self.risk_forms) != 1:
+            return "A group above is not ticked, so it is not sent." if self.risk_forms else ""
+        (form,) = self.risk_forms
+        exports = "that export is" if len(form.rows) == 1 else f"those {len(form.rows):,} are"
+        return f"“{form['send'].label}” is not ticked above, so {exports} not sent."
 
     def list_cards(self) -> Iterator[ExportCard]:
         if unsent := self.plan.unsent:

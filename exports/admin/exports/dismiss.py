@@ -59,7 +59,7 @@ class DismissView(ExportAction):
             name = "dismiss"
             effect = "It no longer appears under Needs attention. You can undo this at any time."
             if self.situation.recall or self.situation.open_duplicate:
-                effect = "The warning above stays until someone clicks “I have asked them” or “No need”."
+                effect = "The warning above stays until someone has answered it with one of its buttons."
         effects = [effect, "Nothing is sent, and the export's record stays as it is."]
         return super().get_context_data(effects=effects, button=self.get_title(), button_name=name, **kwargs)
 

@@ -123,12 +123,12 @@ def write_log_email(histories: Sequence[History]) -> str:
 def write_deletion_email(history: History, repair: ListRepair, *, has_other_copy: bool) -> str:
     if history.job.destination.traits.stores_files:
         return write_email(f"Please do not download {history.name_at_partner} or pass it on, and delete any copy.")
-    must_replace_list = repair is ListRepair.REPLACE_LIST
     return write_email(
         _describe_upload(history),
         "It should not have been sent. If you have it or receive it, please delete it without using it, and confirm.",
         OTHER_COPY if has_other_copy else "",
-        f"The following applies only if you have not used it. {REPLACE_YOUR_LIST}" if must_replace_list else "",
+        "If you have already used it, please undo its changes." if repair is ListRepair.REPEAT_WITHOUT_REMOVALS else "",
+        REPLACE_YOUR_LIST if repair is ListRepair.REPLACE_LIST else "",
     )
 
 

@@ -166,7 +166,7 @@ class ReplaceView(ExportAction):
 
     def read_state(self) -> object:
         conflict = self.situation.name_conflict
-        cancellation = self.situation.late_cancellation
+        cancellation = self.situation.late_cancellation or self.situation.replacement_cancellation
         return self.situation.is_given_up, conflict and conflict.blocked.job.id, cancellation and cancellation.id
 
     def get_form(self, _form_class: object = None) -> ReplaceForm:

@@ -24,7 +24,7 @@ from exports.contracts.versions import read_contract
 from exports.delivery.evidence import Found, PartnerStatement
 from exports.delivery.facts import is_same_file
 from exports.delivery.statements import disputes_delivery, find_current_statement
-from exports.models import AttemptProgress, CancellationRequest, ExportJob
+from exports.models import AttemptProgress, CancellationRequest, DuplicateState, ExportJob
 from exports.queries.attention import find_open_recall, is_dismissed
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.deltas import find_repeating_exports
@@ -107,6 +107,8 @@ class Situation:
             return replace(self.status_badge, tone="amber")
         if self.open_duplicate:
             return SENT_TWICE
+        if self.closed_duplicate:
+            return replace(SENT_TWICE, tone="grey", mark="") if self.is_dismissed else SENT_TWICE
         return self.status_badge
 
     @property
@@ -154,6 +156,23 @@ class Situation:
         return pair if pair and pair.is_open else None
 
     @property
+    def closed_duplicate(self) -> Duplicate | None:
+        """The pair whose warning a user has closed, if this is its first file and its record still conflicts with it.
+
+        That conflict is then no news, and neither is a repeated yes. Other evidence since then is.
+        """
+        pair = self.duplicate
+        if pair is None or pair.first is not self.history or pair.yes is None:
+            return None
+        closure = pair.replacement.duplicate_closure
+        if closure is None or closure.state == DuplicateState.BEFORE_UPGRADE:
+            return None
+        since = [event for event in self.history.late_events if event.recorded_at > closure.closed_at]
+        if not isinstance(find_contradiction(self.job, since), PartnerStatement | None):
+            return None
+        return pair if self.is_disputed or self.job.status == Status.OUTCOME_UNKNOWN else None
+
+    @property
     def can_be_recalled(self) -> bool:
         """Whether its file has gone, or may have, so that a request to cancel leads to asking for its deletion."""
         return self.cancellation_outcome is CancellationOutcome.TOO_LATE and self.status_badge is not NEVER_DOWNLOADED
@@ -174,6 +193,14 @@ class Situation:
         if latest and latest.recorded_at > self.same_key[-1].job.created_at:
             return latest
         return None
+
+    @property
+    def replacement_cancellation(self) -> CancellationRequest | None:
+        """The request that stopped the latest replacement, while another could follow. It can be about this export."""
+        latest = self.same_key[-1].history
+        if latest.job.replaces_job_id is None or self.replacement or not self.has_replaceable_status:
+            return None
+        return latest.cancellation or latest.stop_request
 
     @property
     def upload_progress(self) -> AttemptProgress | None:

@@ -21,6 +21,7 @@ from exports.models import AuditEntry, CancellationRequest, DuplicateState, Expo
 from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import (
     MAX_REASON_LENGTH,
+    as_sentence,
     describe_lost_delivery,
     find_cause,
     format_actor,
@@ -250,10 +251,10 @@ def _list_evidence(history: History) -> Iterator[TimelineEntry]:
 
 def _describe_interruption(at: datetime, record: evidence.Interrupted) -> TimelineEntry:
     if record.refusal is None:
-        return TimelineEntry(at, "Interrupted", note=record.text)
+        return TimelineEntry(at, "Interrupted", note=as_sentence(record.text))
     if record.refusal.reply:
         return TimelineEntry(at, "Refused", record.refusal.reply)
-    return TimelineEntry(at, "Refused", note=record.text)
+    return TimelineEntry(at, "Refused", note=as_sentence(record.text))
 
 
 def _list_downloads(history: History) -> Iterator[TimelineEntry]:

@@ -232,10 +232,12 @@
     }
 
     function countReplacements(button) {
+        const label = button.textContent;
         const update = () => {
             let count = Number(button.dataset.replacements);
             for (const box of button.form.querySelectorAll("[data-adds]:checked")) count += Number(box.dataset.adds);
-            button.textContent = `Send ${count.toLocaleString("en-GB")} replacement${count === 1 ? "" : "s"}`;
+            const total = `Send ${count.toLocaleString("en-GB")} replacement${count === 1 ? "" : "s"}`;
+            button.textContent = count ? total : label;
         };
         button.form.addEventListener("change", update);
         update();

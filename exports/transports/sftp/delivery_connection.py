@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Final, TypeVar
 
+from django.utils.text import capfirst
+
 from exports import metrics
 from exports.choices import HoldCause
 from exports.delivery.evidence import Interrupted, NotPublishedReason
@@ -99,7 +101,7 @@ class DeliveryConnection:
         metrics.sftp_errors.labels(error.step, "interrupted").inc()
         self._recorder.append(Interrupted(step=error.step, text=error.text, refusal=error.refusal))
         if error.refusal:
-            self._recorder.hold(HoldCause.REFUSED, error.text)
+            self._recorder.hold(HoldCause.REFUSED, capfirst(error.text))
             self._is_held = True
 
     def back_off(self, error: RetryableError) -> None:

@@ -150,10 +150,11 @@ def test_partner_gets_each_of_twenty_files_once(
     run_background_work(local_worker)
     approver.open(ATTENTION)
     approver.press(f"Replace {LOST} exports")
+    look(approver.tab, "several-unticked", "Send the ticked replacements", "“Send these again” is not ticked above")
     approver.check("Send these again")
     approver.check("No, or not known")
     approver.fill("Reason", "Not in their log")
-    look(approver.tab, "several-denied", f"Your choice ({LOST}): Minster Print says that they never arrived")
+    look(approver.tab, "several-denied", f"Minster Print says that these {LOST} never arrived")
     approver.press(f"Send {LOST} replacements")
     run_background_work(local_worker)
 
@@ -208,11 +209,14 @@ def test_tick_unfolds_its_questions_and_changes_the_count(
     select_all_to_replace(approver)
     button = approver.tab.page.locator("#action-form").get_by_role("button")
     question = approver.tab.page.get_by_text("Do they ignore a second copy?")
-    look(approver.tab, "several-replace", "To be sent again (3)", "Your choice (2)", "Left out (4)")
+    missing_tick = approver.tab.page.get_by_text("“Send these again too” is not ticked above, so those 2 are not sent.")
+    look(approver.tab, "several-replace", "To be sent again (3)", "says that these 2 never arrived", "Left out (4)")
     expect(button).to_have_text("Send 3 replacements")
     expect(question).to_be_hidden()
+    expect(missing_tick).to_be_visible()
 
     approver.check("Send these again too")
 
     expect(button).to_have_text("Send 5 replacements")
     expect(question).to_be_visible()
+    expect(missing_tick).to_be_hidden()

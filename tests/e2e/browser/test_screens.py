@@ -6,10 +6,12 @@ Each page is saved in test-artifacts/clerk, at the widths of a desktop and of a 
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from dataclasses import dataclass
+from datetime import timedelta
 from pathlib import Path
 from uuid import uuid4
 
 import pytest
+from django.utils import timezone
 from playwright.sync_api import expect
 
 from exports.access import APPROVERS
@@ -304,10 +306,16 @@ def test_file_of_changes_that_is_cancelled_too_late(
     terms = {"only_changes": True, "key_column": "external_id", "columns": columns, "file_name": "changes-{n}.csv"}
     job = send(start(server.add_partner(tenant, "Ring Ring Agency", contact=SAM, **terms), "Nightly changes"))
 
+    ScheduleFactory.create(destination=job.destination, next_run_at=timezone.now() + timedelta(hours=17))
+    UserFactory.create(tenants=[tenant], role="Export administrators", username="ada")
+
     omar = team.visit("omar", job, "cancel")
+    omar.page.get_by_label("Reason").fill("Built from a test import")
     press(omar, "Record the mistake")
 
-    look(omar, "changes-too-late", "to delete changes-1.csv without using it. After “I have asked them”")
+    look(omar, "20-mistaken-changes", "not to use changes-1.csv", "Ask ada to fix", "before the next run")
+    press(omar, "I have done both")
+    look(omar, "20b-done", "omar asked Ring Ring Agency to delete the file")
 
 
 @pytest.mark.parametrize("s3_server", ["moto"], indirect=True)

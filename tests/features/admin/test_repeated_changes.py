@@ -63,29 +63,43 @@ def test_recalled_file_is_repeated_once_even_after_later_files(shop: LetterShop,
     later = [shop.export(), shop.export()]
 
     page = cancel_too_late(operator, mistake)
-    press(operator, page, "I have asked them")
+    press(operator, page, "I have done both")
     repeat = shop.export()
 
-    assert "the next file repeats its changes." in read_banner(page)
-    assert "correct the selection or pause the partner first" in read_banner(page).lower()
+    assert read_banner(page).startswith("This file was a mistake, and Letter shop has it")
+    assert "next run" not in read_banner(page)
     assert read_changes(shop, repeat) == {"ann": "gone"}
     assert build_list(shop, first, *later, repeat) == PEOPLE.keys() - {"ann"}
     assert read_changes(shop, shop.export()) == {}
 
 
-def test_file_that_the_partner_has_used_is_not_repeated(shop: LetterShop, operator: RoleClient) -> None:
+def test_list_is_put_right_whether_or_not_the_partner_used_the_mistake(shop: LetterShop, operator: RoleClient) -> None:
+    first = shop.export()
+    suppress(shop.tenant, external_id="ann")
+    import_text(shop.tenant, "id\ntest\n")
+    mistake = shop.export()
+    page = cancel_too_late(operator, mistake)
+
+    delete(shop.tenant, "test")
+    press(operator, page, "I have done both")
+    repeat = shop.export()
+
+    assert "puts their list right, even if they have used this one" in read_banner(page)
+    assert build_list(shop, first, mistake, repeat) == build_list(shop, first, repeat) == PEOPLE.keys() - {"ann"}
+
+
+def test_file_that_the_partner_may_use_is_not_repeated(shop: LetterShop, operator: RoleClient) -> None:
     page = cancel_too_late(operator, shop.export())
 
-    press(operator, page, "No need")
+    press(operator, page, "I have not asked them, and they may use it")
 
-    assert "If they have already used the file, choose “No need”." in read_banner(page)
     assert read_changes(shop, shop.export()) == {}
 
 
 def test_recalled_removal_outlasts_retention_and_erasure(shop: LetterShop, operator: RoleClient) -> None:
     first = shop.export()
     erase(shop.tenant, external_id="ann")
-    press(operator, cancel_too_late(operator, shop.export()), "I have asked them")
+    press(operator, cancel_too_late(operator, shop.export()), "I have done both")
 
     process_requests()
     expire_keys()
@@ -112,7 +126,7 @@ def test_list_is_replaced_if_a_removal_cannot_be_repeated(shop: LetterShop, oper
     shop.export()  # A build deletes the files that have no rows left.
 
     page = cancel_too_late(operator, mistake)
-    press(operator, page, "I have asked them")
+    press(operator, page, "I have done both")
 
     assert "so also ask them to replace their list" in read_banner(page)
     assert "Please replace your list" in page.text
@@ -125,7 +139,7 @@ def test_recall_stays_open_if_a_removal_was_erased_since_its_banner(shop: Letter
     old_tab = cancel_too_late(operator, shop.export())
     process_requests()
 
-    page = press(operator, old_tab, "I have asked them")
+    page = press(operator, old_tab, "I have done both")
 
     assert "Nothing was recorded" in text_of(page)
     assert "replace their list" in read_banner(page)

@@ -23,7 +23,7 @@ NOT_ON_THE_PAGE = [
     ("_ask_and_pass_on", "not names"),
     ("is_correctable", "action is None"),
     # This changes only a button's address, which test_repeated_changes.py follows.
-    ("_write_recall_todo", "repair is ListRepair.REPLACE_LIST"),
+    ("_write_repair_todo", "repair is ListRepair.REPLACE_LIST"),
     # No valid history lacks these records.
     ("_tell_cancelled", "request is None"),
     ("_say_until_when", "history.contract is None or began_at is None"),

@@ -574,7 +574,7 @@ def test_found_file_that_a_failed_upload_may_have_left_is_not_taken_for_complete
 
     page = sign_in_as("Export operators", failed.tenant).get(export_url(failed.id))
 
-    assert read_banner(page).endswith("is complete. Send it again only if it is not.")
+    assert read_banner(page).endswith("is complete. Send it again only if it is not, and nobody cancelled it.")
 
 
 @pytest.mark.parametrize(("file_name", "is_its_own"), [("{key}.csv", True), ("{n}.csv", True), ("people.csv", False)])

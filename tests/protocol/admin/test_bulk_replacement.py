@@ -73,7 +73,8 @@ def test_partner_gets_only_the_files_that_the_button_counts(recipient: Recipient
 
     text = text_of(approver.get(url))
     assert "To be sent again (2): they were not delivered" in text
-    assert f"Your choice (1): {partner.name} says that it never arrived" in text
+    assert f"{partner.name} says that this one never arrived" in text
+    assert "“Send this again too” is not ticked above, so that export is not sent." in text
     assert text.partition("Left out (3)")[2].count("It may have arrived. First ask") == 2
     assert "Send 2 replacements and any that you ticked" in text
     submit_form(approver, url, reason="Outage")

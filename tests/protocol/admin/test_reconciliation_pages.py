@@ -342,6 +342,16 @@ def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
+def test_denial_names_who_decides_next_and_the_risk(staff: RoleClient, approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    sign_in_as("Export replacement approvers", job.tenant, username="tom")
+
+    consequence = read_choice(staff.get(get_url(job)), "missing").consequence
+
+    assert "Nothing is sent again by itself. Next, tom can decide whether to send it again." in consequence
+    assert consequence.endswith("Otherwise people could be contacted twice, or after they have opted out.")
+
+
 def test_reporting_a_missing_control_file_triggers_a_poll(staff: RoleClient, tenant: Tenant) -> None:
     terms = {"control_files": [{"suffix": ".fin"}]}
     job = ExportFactory.create(

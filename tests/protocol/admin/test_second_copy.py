@@ -144,14 +144,32 @@ def test_closing_also_ends_a_dispute_that_cannot_be_corrected(pair: ExportJob, r
     assert AuditEntry.objects.about(replacement).count() == 1
 
 
-def test_closing_leaves_a_dispute_that_can_be_corrected(
-    operator: RoleClient, approved_destination: Destination
-) -> None:
+def test_closed_pair_does_not_read_as_a_new_dispute(pair: ExportJob) -> None:
+    user = sign_in_as("Export operators", pair.tenant, username="rita")
+
+    close(user, pair)
+
+    page = user.get(export_url(pair.id))
+    assert read_banner(page).startswith(f"rita asked {pair.destination.name} to use only one of two files")
+    assert read_banner(page).endswith("There is nothing more to do.")
+    assert "Disputed" not in text_of(page)
+
+
+def test_other_evidence_after_closing_is_a_new_dispute(operator: RoleClient, pair: ExportJob) -> None:
+    close(operator, pair)
+
+    situations.save_acknowledgment(pair)
+
+    assert "acknowledged the file" in read_banner(operator.get(export_url(pair.id)))
+
+
+def test_closing_leaves_a_record_that_can_be_corrected(operator: RoleClient, approved_destination: Destination) -> None:
     job = situations.deliver_replacement(situations.denied(approved_destination), sha256=bytes(32))
 
     close(operator, situations.save_yes(job))
 
-    assert "Disputed" in text_of(operator.get(ATTENTION))
+    assert set(list_export_ids(operator, ATTENTION)) == {str(job.id)}
+    assert "still says “not delivered”" in read_banner(operator.get(export_url(job.id)))
 
 
 def test_click_before_the_yes_closes_nothing(operator: RoleClient, approved_destination: Destination) -> None:

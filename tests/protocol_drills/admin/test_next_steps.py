@@ -277,7 +277,7 @@ def test_restore_suggests_sending_nothing_that_it_may_have_forgotten(
     for job in (*older, retried):
         page = user.get(export_url(job.id))
         assert find_suggested(page) == {}
-        advice = "whether they received a file of this export. Send it again only if they did not."
+        advice = "whether they received a file of this export. Send it again only if they did not"
         assert (f"Ask {partner.name} {advice}" in text_of(page)) is (job in older)
         assert list_offered(page, job) & {"again", "replace"}
     assert list(find_suggested(user.get(export_url(newer.id)))) == ["Run again"]

@@ -22,7 +22,7 @@ def read_banner(response: Any) -> str:
     Each time becomes 03:00, without the date that a time has if midnight lies between it and now.
     """
     banner = response.text.partition('class="notice banner')[2].partition("</section>")[0]
-    parts = re.findall(r"<(?:h2|p)\b[^>]*>(.*?)</(?:h2|p)>", banner, flags=re.DOTALL)
+    parts = re.findall(r"<(?:h2|p|li)\b[^>]*>(.*?)</(?:h2|p|li)>", banner, flags=re.DOTALL)
     return re.sub(r"\b(\d\d? \w{3} \d{4} )?\d\d:\d\d\b", "03:00", " | ".join(map(_read, parts)))
 
 

@@ -12,7 +12,7 @@ from exports.actions.review_rewind import drop_item
 from exports.admin.exports.situations import Situation, load_situation, load_situations
 from exports.choices import HoldCause
 from exports.delivery.evidence import Found, Interrupted, NameTaken, StatResult
-from exports.models import Destination, ExportJob, Hold, RecallState, StoredFile, Tenant
+from exports.models import Destination, DuplicateState, ExportJob, Hold, RecallState, StoredFile, Tenant
 from exports.queries.rewind_review import Review
 from exports.queue.holds import hold_for_sources
 from exports.states import FailureReason, Status
@@ -29,11 +29,13 @@ from tests.support.factories import (
     DeltaFileFactory,
     DestinationFactory,
     DownloadFactory,
+    DuplicateClosureFactory,
     ExportedContactsFactory,
     ExportFactory,
     HoldFactory,
     RemovalRowFactory,
     RewindScanFactory,
+    ScheduleFactory,
     StoredFileFactory,
 )
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
@@ -118,7 +120,7 @@ def stop_all_processes(job: ExportJob) -> ExportJob:
 
 
 def interrupt(job: ExportJob) -> ExportJob:
-    transitions.append_evidence(job, Interrupted(step="write", text="The connection was lost."))
+    transitions.append_evidence(job, Interrupted(step="write", text="the server closed the connection"))
     return job
 
 
@@ -201,9 +203,28 @@ def object_to(job: ExportJob) -> ExportJob:
     return job
 
 
-def deliver_removal(partner: Destination, *, has_forgotten_removals: bool = False) -> ExportJob:
-    job = send_only_changes(partner, completed=True)
+def add_removal(job: ExportJob, *, has_forgotten_removals: bool = False) -> ExportJob:
     RemovalRowFactory.create(file=DeltaFileFactory.create(job=job, has_forgotten_removals=has_forgotten_removals))
+    return job
+
+
+def deliver_removal(partner: Destination, **values: bool) -> ExportJob:
+    return add_removal(send_only_changes(partner, completed=True), **values)
+
+
+def deliver_addition_only(partner: Destination) -> ExportJob:
+    job = start_under(partner, DELTA_TERMS | {"omit_removals": True, "columns": ["external_id"]}, completed=True)
+    RemovalRowFactory.create(file=DeltaFileFactory.create(job=job), key="added", row_hash=1)
+    return job
+
+
+def add_schedule(job: ExportJob) -> ExportJob:
+    ScheduleFactory.create(destination=job.destination, next_run_at=FAR_FUTURE)
+    return job
+
+
+def close_duplicate(job: ExportJob, state: DuplicateState = DuplicateState.ASKED) -> ExportJob:
+    DuplicateClosureFactory.create(job=its_replacement(job), state=state)
     return job
 
 
@@ -282,6 +303,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "The build failed": [histories.build_failed],
         "It failed, and was then cancelled": [histories.build_failed, cancel],
         "It failed, and its evidence is unreadable": [histories.delivering, damage_evidence, give_up],
+        "The connection kept breaking": [histories.delivering, interrupt, give_up],
         "Their disk stayed full": [refused, give_up],
         "Their server kept refusing the file": [
             partial(refused, reply="Permission denied", may_be_full=False),
@@ -409,6 +431,13 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         ],
         "The replacement of an unknown outcome is waiting": [unknown, add_replacement, its_replacement, delay],
         "The replacement of an unknown outcome was cancelled": [unknown, add_replacement, its_replacement, cancel],
+        "They deny it, and its replacement was cancelled": [
+            denied,
+            add_replacement,
+            its_replacement,
+            cancel,
+            its_original,
+        ],
         "A yes is saved, and a replacement waits": [unknown, add_replacement, save_yes],
         "That waiting replacement": [unknown, add_replacement, save_yes, its_replacement, delay],
         "A no is saved, and a replacement waits": [unknown, add_replacement, save_no],
@@ -511,6 +540,11 @@ CHAPTERS: dict[str, dict[str, Events]] = {
     },
     "Files of changes": {
         "A file of changes was a mistake": [deliver_removal, report_mistake],
+        "Its partner has a schedule": [deliver_removal, report_mistake, add_schedule],
+        "The next file is waiting already": [deliver_removal, report_mistake, queue_another],
+        "A file of changes was cancelled too late": [deliver_removal, cancel],
+        "That mistake may have arrived": [partial(send_only_changes, unknown=True), add_removal, report_mistake],
+        "Its contract has no removal rows": [deliver_addition_only, report_mistake],
         "One of its removals was erased": [partial(deliver_removal, has_forgotten_removals=True), report_mistake],
         "A file of changes failed": [partial(send_only_changes, failed=True)],
         "A later file has repeated them": [partial(send_only_changes, failed=True), deliver_another],
@@ -530,6 +564,19 @@ CHAPTERS: dict[str, dict[str, Events]] = {
     "Sent twice": {
         "A yes comes after the replacement": [denied, deliver_replacement, save_yes],
         "The replacement of that pair": [denied, deliver_replacement, save_yes, its_replacement],
+        "They were asked to use only one": [denied, deliver_replacement, save_yes, close_duplicate, dismiss],
+        "They were asked, and the record can be corrected": [
+            denied,
+            partial(deliver_replacement, sha256=bytes(32)),
+            save_yes,
+            close_duplicate,
+        ],
+        "Nobody needed to ask, and the first outcome is unknown": [
+            unknown,
+            save_yes,
+            deliver_replacement,
+            partial(close_duplicate, state=DuplicateState.NOT_NEEDED),
+        ],
         "A yes came before the replacement": [unknown, save_yes, deliver_replacement],
         "Their yes describes another file": [unknown, partial(save_yes, size=10), deliver_replacement],
         "Both arrivals are proved": [denied, partial(deliver_replacement, sha256=bytes(32)), correct_to_delivered],

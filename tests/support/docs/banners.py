@@ -139,7 +139,11 @@ def _format_story(banner: Banner) -> str:
 
 
 def _format_todo(todo: Todo) -> str:
-    return read_html(f"{todo.sentence} {_format_buttons(todo.buttons)}")
+    parts = [
+        f"{number}. {part.sentence} {part.detail} {_format_buttons(part.buttons)}"
+        for number, part in enumerate(todo.parts, start=1)
+    ]
+    return "<br>".join(map(read_html, (*parts, f"{todo.sentence} {_format_buttons(todo.buttons)}")))
 
 
 def _format_buttons(buttons: Iterable[Button]) -> str:

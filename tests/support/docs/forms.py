@@ -55,7 +55,8 @@ def describe_forms(by_title: Mapping[str, TeamView], operator: HttpRequest, list
 
 
 def _describe_buttons(banner: Banner) -> Iterator[str]:
-    for button in banner.todo.buttons:
+    in_parts = [button for part in banner.todo.parts for button in part.buttons]
+    for button in (*in_parts, *banner.todo.buttons):
         if isinstance(button, CopyButton):
             yield f"Email: {button.text}"
         else:
@@ -102,7 +103,8 @@ def _describe_answers(steps: NextSteps, case: AttemptCase) -> Iterator[str]:
     if not (may_decide or steps.is_offered("answer")):
         return
     yield "Ask: " + " ".join(list_questions(case.history))
-    for answer, choice in AnswerForm(None, case=case, actor="user:rudi", may_decide=may_decide).choices.items():
+    form = AnswerForm(None, case=case, actor="user:rudi", approvers="ruth", may_decide=may_decide)
+    for answer, choice in form.choices.items():
         if choice.label or choice.outcome:
             yield f"Answer {answer}: [{choice.button}] {choice.consequence} {' '.join(choice.warnings)}"
 

@@ -21,6 +21,8 @@ from exports.models import (
     DeltaRow,
     Destination,
     Download,
+    DuplicateClosure,
+    DuplicateState,
     ExportedContacts,
     ExportJob,
     RewindScan,
@@ -226,6 +228,16 @@ class DeltaFileFactory(DjangoModelFactory[DeltaFile]):
     job_id = factory.SelfAttribute("job.id")
     attempt_id = factory.SelfAttribute("job.attempt_id")
     destination = factory.SelfAttribute("job.destination")
+
+
+class DuplicateClosureFactory(DjangoModelFactory[DuplicateClosure]):
+    """Closes "Sent twice". Pass the delivered replacement as `job`."""
+
+    class Meta:
+        model = DuplicateClosure
+
+    state = DuplicateState.ASKED
+    closed_by = "user:olga"
 
 
 class RemovalRowFactory(DjangoModelFactory[DeltaRow]):
