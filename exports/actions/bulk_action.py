@@ -15,6 +15,7 @@ from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db import transaction
+from django.db.models import Q
 from django.db.models.functions import Greatest
 from pydantic import BaseModel
 
@@ -28,7 +29,7 @@ from exports.actions.create_replacement import (
     ReplacementRequest,
     create_replacement,
 )
-from exports.actions.dismiss_export import dismiss_export
+from exports.actions.dismiss_export import dismiss_export, summarize_problem
 from exports.actions.repeats import RepeatCheck, RepeatError
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actors import AccessChangedError, Actor, guard_writes
@@ -37,7 +38,7 @@ from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queries.attention import is_dismissed
 from exports.queries.evidence_text import find_contradiction, is_partner_answer
-from exports.queries.history import History, load_histories
+from exports.queries.history import History, load_histories, load_history
 from exports.queries.mailings import Repeat, load_mailing
 from exports.queries.replacements import find_rewound
 from exports.sql import execute
@@ -109,8 +110,21 @@ def _cancel(item: BulkActionItem) -> str:
     return BUSY
 
 
+class DismissalProposal(BaseModel):
+    """What a user has agreed to dismiss, for one export of a bulk dismissal.
+
+    Attributes:
+        problem: The result of `summarize_problem()` when they agreed. Releases up to 2.1 did not store it.
+    """
+
+    problem: str = ""
+
+
 def _dismiss(item: BulkActionItem) -> str:
     action = item.action
+    job = ExportJob.objects.get(id=item.job_id)  # `item.job` is as old as the batch.
+    if summarize_problem(load_history(job)) != DismissalProposal.model_validate(item.proposal).problem:
+        return RECORDS_CHANGED
     if dismiss_export(item.job_id, recorded_by=action.requested_by, reason=action.reason):
         return DISMISSED
     return NOTHING_TO_DO
@@ -295,12 +309,14 @@ def run() -> None:
 
 
 def run_batch() -> bool:
-    """Process the next batch of items in the oldest confirmed bulk action.
+    """Process the next batch of items in the oldest confirmed cancellation, or else in the oldest other bulk action.
 
     Bulk actions that are finished or currently leased are skipped. Return False if there is no bulk action
     to process.
     """
-    action = lease_next(BULK_ACTIONS.find_due().order_by("confirmed_at"), LEASE)
+    # While a cancellation waits, its exports can be sent.
+    due = BULK_ACTIONS.find_due().alias(can_wait=~Q(kind="cancel"))
+    action = lease_next(due.order_by("can_wait", "confirmed_at"), LEASE)
     if action is None:
         return False
 

@@ -1,11 +1,13 @@
 """Dismiss an export from the "Needs attention" list, or undo a dismissal."""
 
+import json
 from typing import Final
 from uuid import UUID
 
 from exports.models import Dismissal, ExportJob
 from exports.queries.attention import is_dismissed
-from exports.queries.history import load_history
+from exports.queries.evidence_text import find_contradiction, is_partner_answer
+from exports.queries.history import History, load_history
 from exports.states import Status
 
 DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, Status.COMPLETED})
@@ -13,6 +15,20 @@ DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, 
 
 `Completed` is included because later evidence may suggest that a completed export was not delivered.
 """
+
+
+def summarize_problem(history: History) -> str:
+    """Return a text that changes with any news that a dismissal would hide, so that nobody dismisses it unseen.
+
+    Routine records, such as the removal of a temporary file, do not change it, unless the outcome is disputed.
+    """
+    is_disputed = find_contradiction(history.job, history.late_events) is not None
+    facts = {
+        "status": history.job.status,
+        "answers": sum(map(is_partner_answer, history.attempt_evidence)),
+        "records_of_dispute": len(history.late_events) if is_disputed else 0,
+    }
+    return json.dumps(facts)
 
 
 def dismiss_export(

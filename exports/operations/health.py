@@ -345,7 +345,7 @@ def _find_bulk_actions(scope: TenantScope) -> Iterator[Stall]:
     for action in actions:
         stall = Stall(Work.BULK_ACTIONS, action, f"{action.kind.capitalize()} exports", action.due)
         if is_busy:
-            stall = replace(stall, cause=Cause.BUSY, reason="It waits for an earlier bulk action.")
+            stall = replace(stall, cause=Cause.BUSY, reason="It waits for another bulk action.")
         yield stall
 
 

@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from itertools import zip_longest
 from typing import Any
 from uuid import UUID
 
@@ -37,7 +38,7 @@ from exports.models.imports import Resolution, StallCause
 from exports.queries.deltas import select_repeating_export
 from exports.queries.duplicates import find_open_duplicates
 from exports.queries.evidence_text import find_contradiction, is_unproved
-from exports.queries.exports import any_of, visible_exports
+from exports.queries.exports import any_of, order_by_turn, visible_exports
 from exports.queries.history import History, load_histories
 from exports.queries.holds import ActiveHold, find_holds
 from exports.states import EventKind, Status
@@ -108,22 +109,30 @@ def find_expiring_keys(scope: TenantScope) -> Iterator[tuple[Destination, dateti
 def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
     """Return the IDs of up to `limit` exports that need a user's decision.
 
-    The exports are listed in this order:
+    These kinds take turns, and so do the partners within a kind, so that a large incident hides no other:
 
-    1. `Failed` and `OutcomeUnknown` exports that have not been replaced or dismissed, oldest first.
-    2. Exports that are on hold because of a safety check.
-    3. Exports whose recorded outcome is contradicted by later delivery evidence.
-    4. Exports that a user cancelled too late, until someone has asked the partner to delete the file.
-    5. Exports that the partner may have twice, until someone has told them.
+    - `OutcomeUnknown` exports that have not been replaced or dismissed.
+    - `Failed` exports that have not been replaced or dismissed.
+    - Exports that are on hold because of a safety check.
+    - Exports whose recorded outcome is contradicted by later delivery evidence.
+    - Exports that a user cancelled too late, until someone has asked the partner to delete the file.
+    - Exports that the partner may have twice, until someone has told them.
     """
-    failed = find_open_failures(scope).order_by("created_at", "id")
+    failures = find_open_failures(scope)
+    kinds = (
+        failures.filter(status=Status.OUTCOME_UNKNOWN),
+        failures.filter(status=Status.FAILED),
+        find_guarded(scope),
+        ExportJob.objects.filter(id__in=list(find_disputes(scope))),
+        ExportJob.objects.filter(id__in=_find_recalled(scope, limit)),
+        ExportJob.objects.filter(id__in=find_open_duplicates(scope, limit)),
+    )
+    queues = [order_by_turn(kind).values_list("id", flat=True)[:limit] for kind in kinds]
 
-    ids = list(failed.values_list("id", flat=True)[:limit])
-    ids.extend(find_guarded(scope).values_list("id", flat=True)[:limit])
-    ids.extend(find_disputes(scope))
-    ids.extend(_find_recalled(scope, limit))
-    ids.extend(find_open_duplicates(scope, limit))
-    # An export can be listed for several reasons.
+    ids: list[UUID] = []
+    for turn in zip_longest(*queues):
+        ids.extend(filter(None, turn))
+    # An export can be of several kinds.
     unique_ids = list(dict.fromkeys(ids))
     return unique_ids[:limit]
 
@@ -164,7 +173,8 @@ def _find_recalled(scope: TenantScope, limit: int) -> list[UUID]:
     recalls = Recall.objects.filter(state=RecallState.OPEN, is_from_console=True)
     is_gone = Q(deleted_at__isnull=False) | Q(expires_at__lte=Now())
     unused = StoredFile.objects.never_downloaded().filter(is_gone, job_id=OuterRef("id"))
-    jobs = list(scope.narrow(ExportJob.objects.filter(~Exists(unused), id__in=recalls.values("job_id")))[:limit])
+    recalled = scope.narrow(ExportJob.objects.filter(~Exists(unused), id__in=recalls.values("job_id")))
+    jobs = list(order_by_turn(recalled)[:limit])
 
     # One bulk action can open thousands of recalls, so only failures have their histories read.
     failures = load_histories(job for job in jobs if job.status == Status.FAILED)

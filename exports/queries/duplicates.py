@@ -18,6 +18,7 @@ from exports.delivery.statements import disputes_delivery, find_current_statemen
 from exports.models import CreationRequest, DuplicateClosure, ExportAttemptEvent, ExportJob, RecallState
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import find_contradiction, is_unproved
+from exports.queries.exports import order_by_turn
 from exports.queries.history import History, load_histories, prefetch_decisions, prefetch_requests
 from exports.states import EventKind, Status
 
@@ -135,7 +136,7 @@ def _find_candidates(scope: TenantScope, limit: int) -> list[UUID]:
         status=Status.COMPLETED,
         replaces_job_id__isnull=False,
     )
-    return [job.original_id for job in scope.narrow(replacements).only("replaces_job_id")[:limit]]
+    return [job.original_id for job in order_by_turn(scope.narrow(replacements)).only("replaces_job_id")[:limit]]
 
 
 def _find_yes(history: History) -> PartnerStatement | None:

@@ -5,8 +5,8 @@ import re
 from collections.abc import Iterable
 from uuid import UUID
 
-from django.db.models import BooleanField, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Value
-from django.db.models.functions import Lower
+from django.db.models import BooleanField, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Value, Window
+from django.db.models.functions import Lower, RowNumber
 from structlog.contextvars import bind_contextvars
 
 from exports.access import Rows, TenantScope
@@ -110,6 +110,15 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
 def filter_by_delivery_key(rows: QuerySet[ExportJob], key: str, scope: TenantScope) -> QuerySet[ExportJob]:
     ids = _find_originals({key}, scope)
     return rows.filter(id__in=ids | _find_replacements(ids))
+
+
+def order_by_turn(rows: QuerySet[ExportJob]) -> QuerySet[ExportJob]:
+    """Put first the oldest export of each partner and status, then the second oldest, and so on.
+
+    A limit on the result then cannot be used up by one partner's incident.
+    """
+    turn = Window(RowNumber(), partition_by=("destination_id", "status"), order_by=("created_at", "id"))
+    return rows.order_by(turn, "created_at", "id")
 
 
 def sort_by_urgency(rows: QuerySet[ExportJob], limit: int) -> list[UUID]:

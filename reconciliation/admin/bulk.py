@@ -12,7 +12,7 @@ from exports.actions import bulk_action
 from exports.admin.base.formats import counted
 from exports.admin.base.forms import CONFIRMED, posted_data
 from exports.admin.base.reauthentication import require_reauthentication
-from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
+from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice
 from exports.admin.exports import partner_message
 from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, BulkView, bulk_url
@@ -190,7 +190,11 @@ def show_result(request: HttpRequest, page: BulkView) -> HttpResponse | None:
 def register_bulk_action() -> None:
     bulk_action.HANDLERS["reconcile"] = reconcile_item
     BULK_ACTION_TYPES["reconcile"] = BulkActionType(
-        "Reconcile", "Reconcile exports", plan_page=plan_reconciliation, result_page=show_result
+        "Reconcile",
+        "Reconcile exports",
+        plan_page=plan_reconciliation,
+        stale_guard=StaleGuard.CUSTOM,  # The preview compares its proposals under the action's row lock.
+        result_page=show_result,
     )
     RESULTS.update(
         {

@@ -20,7 +20,7 @@ from exports.notifications.topics import list_topics
 from tests.support import situations
 from tests.support import valid_histories as histories
 from tests.support.background import run_job
-from tests.support.console.pages import signed_in, submit_form, text_of
+from tests.support.console.pages import EXPORTS, run_bulk_actions, signed_in, submit_form, text_of
 from tests.support.contracts import decline, propose
 from tests.support.factories import (
     ContractFactory,
@@ -551,6 +551,20 @@ def test_nobody_is_asked_about_what_was_settled_meanwhile(
     assert mails.keys() == {"administrator"}
     for headline in ("Failed", "Held by a safety check", "Disputed", "Sent twice"):
         assert f"{headline}: 1 export" in mails["administrator"].get_content()
+
+
+def test_clerk_hears_of_a_yes_that_is_saved_while_a_dismissal_waits(
+    server: MailServer, operator: RoleClient, approved_destination: Destination
+) -> None:
+    add_user(approved_destination.tenant, "clerk")
+    job = situations.denied(approved_destination)
+    planned = operator.post(f"{EXPORTS}many/?kind=dismiss", {"job": job.id})
+    submit_form(operator, planned["Location"], reason="Not needed")
+    situations.save_yes(job)
+
+    run_bulk_actions()
+
+    assert "Disputed" in collect(server)["clerk"]["Subject"]
 
 
 def test_only_posting_its_own_link_ends_a_subscription(

@@ -22,7 +22,7 @@ class StaleGuard(Enum):
     """What keeps a page's form from acting on records that have changed since it was opened."""
 
     STATE = auto()
-    """`FormPage` refuses the form if the result of `read_state()` has changed."""
+    """`FormPage` or `BulkView` refuses the form if the result of `read_state()` has changed."""
     CUSTOM = auto()
     """The page or its action has a check of its own, which a comment names."""
     NONE = auto()

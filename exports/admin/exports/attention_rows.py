@@ -36,37 +36,45 @@ class SharedStep(NamedTuple):
     remedy: Remedy | None = None
 
 
+class _Row(NamedTuple):
+    """One export, or those that share a step, oldest first."""
+
+    exports: list[NextSteps]
+    shared: SharedStep | None = None
+
+
 def list_export_rows(request: HttpRequest, job_ids: Sequence[UUID], max_rows: int) -> list[AttentionItem]:
-    """Return the first rows for these exports, in the order of each row's oldest export."""
+    """Return the rows of the exports that come first in `job_ids`, in the order of each row's oldest export."""
     listed = list_next_steps(request, _load_candidates(job_ids, max_rows))
     alike: dict[tuple[UUID, SharedStep | None], list[NextSteps]] = defaultdict(list)
-    shared_steps = [_find_shared_step(steps) for steps in listed]
-    for steps, shared in zip(listed, shared_steps, strict=True):
-        alike[steps.situation.job.destination_id, shared].append(steps)
+    for steps in listed:
+        alike[steps.situation.job.destination_id, _find_shared_step(steps)].append(steps)
 
-    rows: list[AttentionItem] = []
-    for steps, shared in zip(listed, shared_steps, strict=True):
-        group = alike[steps.situation.job.destination_id, shared]
-        if shared is None or len(group) < MIN_GROUPED:
-            rows.append(_describe_export(steps))
-        elif steps is group[0]:
-            rows.append(_describe_group(group, shared))
-        if len(rows) == max_rows:
-            break
-    return rows
+    rows = []
+    for (_partner_id, shared), group in alike.items():
+        if shared and len(group) >= MIN_GROUPED:
+            rows.append(_Row(group, shared))
+        else:
+            rows.extend(_Row([steps]) for steps in group)
+
+    turns = {job_id: turn for turn, job_id in enumerate(job_ids)}
+    rows.sort(key=lambda row: min(turns[steps.situation.job.id] for steps in row.exports))
+    shown = sorted(rows[:max_rows], key=lambda row: row.exports[0].situation.job.created_at)
+    return [_describe_group(group, shared) if shared else _describe_export(group[0]) for group, shared in shown]
 
 
 def _load_candidates(job_ids: Sequence[UUID], max_rows: int) -> list[ExportJob]:
     """Return the exports that can be in the first rows, oldest first. Advising on all would take too long."""
-    jobs = ExportJob.objects.order_by("created_at", "id")
     # Only failures or unknown outcomes of one partner can share a row, so each entry makes at least one.
+    alike = ExportJob.objects.filter(any_of("id", job_ids), status__in=(Status.FAILED, Status.OUTCOME_UNKNOWN))
+    keys = {job.id: (job.destination_id, job.status) for job in alike.only("destination_id", "status")}
     candidates: dict[object, list[UUID]] = defaultdict(list)
-    for job_id, partner_id, status in jobs.filter(any_of("id", job_ids)).values_list("id", "destination_id", "status"):
-        key = (partner_id, status) if status in {Status.FAILED, Status.OUTCOME_UNKNOWN} else job_id
-        candidates[key].append(job_id)
+    for job_id in job_ids:
+        candidates[keys.get(job_id, job_id)].append(job_id)
 
     first_ids = [job_id for ids in list(candidates.values())[:max_rows] for job_id in ids]
-    return list(jobs.select_related("tenant", "destination").filter(any_of("id", first_ids)))
+    jobs = ExportJob.objects.select_related("tenant", "destination").filter(any_of("id", first_ids))
+    return list(jobs.order_by("created_at", "id"))
 
 
 def _find_shared_step(steps: NextSteps) -> SharedStep | None:

@@ -9,7 +9,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
-from django.core.exceptions import PermissionDenied
+from django.core.exceptions import ImproperlyConfigured, PermissionDenied
 from django.db.models import Count, OuterRef, Q, QuerySet, Subquery
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
@@ -33,11 +33,13 @@ from exports.actions.bulk_action import (
     RECORDS_CHANGED,
     REPLACED,
     SAME_MAILING,
+    DismissalProposal,
     confirm,
     may_perform,
     plan,
     retry_busy,
 )
+from exports.actions.dismiss_export import summarize_problem
 from exports.admin.base import navigation
 from exports.admin.base.access import current_user, tenant_scope
 from exports.admin.base.formats import counted, render_csv
@@ -46,7 +48,7 @@ from exports.admin.base.lists import PAGE_SIZE
 from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
 from exports.admin.exports.bulk_cancel import group_by_prospect, list_too_late
-from exports.admin.exports.bulk_replace import BulkReplaceForm, plan_replacements
+from exports.admin.exports.bulk_replace import BulkReplaceForm, ReplacementPlan, plan_replacements
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
 from exports.admin.exports.situations import Situation
@@ -74,14 +76,24 @@ class BulkActionType:
 
     Attributes:
         plan_page: Shows what the action will do, and takes the user's confirmation.
+        stale_guard: What keeps that confirmation from covering more than the page showed.
+        read_state: Returns what the confirmation relies on, for `StaleGuard.STATE`.
         result_page: Takes the place of the table of results once every export is processed, unless it returns None.
     """
 
     label: str
     title: str
     plan_page: Callable[[HttpRequest, "BulkView"], HttpResponse]
+    stale_guard: StaleGuard
+    read_state: Callable[["BulkView"], object] | None = None
     is_dangerous: bool = False
     result_page: Callable[[HttpRequest, "BulkView"], HttpResponse | None] | None = None
+
+    def __post_init__(self) -> None:
+        if (self.stale_guard is StaleGuard.STATE) != (self.read_state is not None):
+            raise ImproperlyConfigured(
+                f"“{self.title}” must have both `StaleGuard.STATE` and `read_state`, or neither."
+            )
 
 
 RESULTS: dict[str, str] = {
@@ -180,11 +192,12 @@ class BulkPage(Page[BulkAction]):
 class BulkView(BulkPage):
     """Shows what a bulk action will do until the user confirms it, and then its progress."""
 
-    stale_guard = StaleGuard.CUSTOM  # The selection is stored, and each export is checked again.
+    stale_guard = StaleGuard.CUSTOM  # Each `BulkActionType` declares its own.
+    shown_state = ""
 
     def get_shell_context(self) -> dict[str, Any]:
         shared = {"action": self.record, "is_dangerous": self.kind.is_dangerous, "back": self.get_back_url()}
-        return super().get_shell_context() | shared
+        return super().get_shell_context() | shared | {"shown_state": self.shown_state}
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         if self.record.confirmed_at:
@@ -203,6 +216,11 @@ class BulkView(BulkPage):
         if action.confirmed_at:
             retry_busy(action)
             return HttpResponseRedirect(bulk_url(action.id))
+        if self.kind.read_state:
+            state = self.kind.read_state(self)
+            if is_stale(request, state):
+                return refuse_stale_form(request, bulk_url(action.id))
+            self.shown_state = get_shown_digest(request, state)
         return self.kind.plan_page(request, self)
 
     @property
@@ -212,6 +230,10 @@ class BulkView(BulkPage):
     @cached_property
     def steps(self) -> list[NextSteps]:
         return list_next_steps(self.request, list(self.jobs))
+
+    @cached_property
+    def replacements(self) -> ReplacementPlan:
+        return plan_replacements(self.steps)
 
     def _render_progress(self, action: BulkAction) -> HttpResponse:
         by_outcome = action.items.values_list("outcome").annotate(count=Count("id")).order_by("-count")
@@ -247,13 +269,12 @@ def _plan_cancellations(request: HttpRequest, page: BulkView) -> HttpResponse:
     return _render_plan(page, "admin/exports/bulk/cancel.html", form, prospects=prospects, title=prospects.title)
 
 
-def _plan_replacements(request: HttpRequest, page: BulkView) -> HttpResponse:
-    replacements = plan_replacements(page.steps)
-    state = replacements.read_state()
-    if is_stale(request, state):
-        return refuse_stale_form(request, bulk_url(page.record.id))
+def _read_replacements(page: BulkView) -> object:
+    return page.replacements.read_state()
 
-    form = BulkReplaceForm(posted_data(request), replacements)
+
+def _plan_replacements(request: HttpRequest, page: BulkView) -> HttpResponse:
+    form = BulkReplaceForm(posted_data(request), page.replacements)
     if form.is_valid():
         reason = form.cleaned_data["reason"]
         confirm(page.record, reason, proposals=form.build_proposals(), skipped=form.list_skipped())
@@ -263,9 +284,16 @@ def _plan_replacements(request: HttpRequest, page: BulkView) -> HttpResponse:
         page,
         "admin/exports/bulk/replace.html",
         form,
-        title="Send replacements?" if replacements.offered else "No replacement can be sent from here",
-        shown_state=get_shown_digest(request, state),
+        title="Send replacements?" if page.replacements.offered else "No replacement can be sent from here",
     )
+
+
+def _propose_dismissals(page: BulkView) -> dict[UUID, DismissalProposal]:
+    dismissible = [steps.situation for steps in page.steps if _predict_dismissal(steps) == DISMISSED]
+    dismissible.sort(key=lambda situation: situation.job.id)  # The digest depends on the order.
+    return {
+        situation.job.id: DismissalProposal(problem=summarize_problem(situation.history)) for situation in dismissible
+    }
 
 
 def _plan_dismissals(request: HttpRequest, page: BulkView) -> HttpResponse:
@@ -273,7 +301,7 @@ def _plan_dismissals(request: HttpRequest, page: BulkView) -> HttpResponse:
     form = ReasonForm(posted_data(request))
     if form.is_valid():
         skipped = {job_id: outcome for job_id, outcome in outcomes.items() if outcome != DISMISSED}
-        confirm(page.record, form.cleaned_data["reason"], skipped=skipped)
+        confirm(page.record, form.cleaned_data["reason"], proposals=_propose_dismissals(page), skipped=skipped)
         return HttpResponseRedirect(bulk_url(page.record.id))
 
     counts = Counter(outcomes.values())
@@ -309,9 +337,15 @@ def _render_plan(page: BulkView, template: str, form: ActionForm, **context: Any
 
 
 BULK_ACTION_TYPES = {
-    "cancel": BulkActionType("Cancel", "Cancel exports", _plan_cancellations, is_dangerous=True),
-    "dismiss": BulkActionType("Dismiss", "Dismiss exports", _plan_dismissals),
-    "replace": BulkActionType("Replace", "Replace exports", _plan_replacements),
+    "cancel": BulkActionType(
+        "Cancel",
+        "Cancel exports",
+        _plan_cancellations,
+        StaleGuard.NONE,  # A request is recorded for each export, whatever has become of it.
+        is_dangerous=True,
+    ),
+    "dismiss": BulkActionType("Dismiss", "Dismiss exports", _plan_dismissals, StaleGuard.STATE, _propose_dismissals),
+    "replace": BulkActionType("Replace", "Replace exports", _plan_replacements, StaleGuard.STATE, _read_replacements),
 }
 """Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
 

@@ -5,7 +5,7 @@ from typing import Any
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 
-from exports.actions.dismiss_export import DISMISSIBLE_STATUSES, dismiss_export
+from exports.actions.dismiss_export import DISMISSIBLE_STATUSES, dismiss_export, summarize_problem
 from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
@@ -41,10 +41,7 @@ class DismissView(ExportAction):
         return "Undo dismissal" if situation.is_dismissed else cls.label
 
     def read_state(self) -> object:
-        # A dismissal covers all evidence before it, so the user must have seen any that disputes the record.
-        if self.situation.is_disputed:
-            return self.record.status, len(self.history.late_events)
-        return self.record.status
+        return summarize_problem(self.history)
 
     def get_title(self) -> str:
         return "Undo dismissal" if self.situation.is_dismissed else "Dismiss this export"

@@ -16,6 +16,7 @@ from exports.admin.base.checks import check_urls, flatten_urls
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Page, build_urls
 from exports.admin.contacts.lists import LIST, NewListView
+from exports.admin.exports.bulk import BulkActionType
 from exports.models import ClientToken, ExportJob, PrivacyNotice
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
@@ -59,6 +60,16 @@ def test_form_without_an_answer_about_old_tabs_fails_at_start_up(
 
     with pytest.raises(ImproperlyConfigured, match=problem):
         check_urls(build_urls([("x/", page, "new")]))
+
+
+@pytest.mark.parametrize(
+    ("declared", "error"), [({}, TypeError), ({"stale_guard": StaleGuard.STATE}, ImproperlyConfigured)]
+)
+def test_bulk_action_without_an_answer_about_old_tabs_fails_at_start_up(
+    declared: dict[str, Any], error: type[Exception]
+) -> None:
+    with pytest.raises(error, match=r"stale_guard|read_state"):
+        BulkActionType("Archive", "Archive exports", lambda _request, _page: HttpResponse(), **declared)
 
 
 def test_site_with_a_plain_view_fails_at_start_up(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -11,6 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 from pysequoia import Tsk
 
+from exports.admin.attention import MAX_EXPORT_ROWS
 from exports.choices import HoldCause, ListKind, Operator
 from exports.contacts.search import forget_counts
 from exports.contracts.versions import forget_contracts
@@ -275,7 +276,9 @@ def read_attention(web_client: RoleClient) -> str:
     return re.sub(names, "Partner", text_of(web_client.get(reverse("admin:attention"))))
 
 
-def test_queries_do_not_grow_with_organizations_or_partners() -> None:
+def test_queries_do_not_grow_with_organizations_or_partners(monkeypatch: pytest.MonkeyPatch) -> None:
+    # Otherwise, the overview would advise on other kinds of export once the organizations take turns.
+    monkeypatch.setattr("exports.admin.overview.MAX_ITEMS", MAX_EXPORT_ROWS)
     add_organization()
     with_one = count_queries()
     for _ in range(MANY - 1):
