@@ -15,10 +15,10 @@ FillFunction = Callable[[Bench, psycopg.Connection], None]
 
 
 @contextmanager
-def create(bench: Bench, name: str, fill: FillFunction) -> Iterator[str]:
-    """Yield the name of a new database that `fill` has populated, and drop the database afterwards."""
+def create(bench: Bench, name: str, fill: FillFunction, template: str = DATABASE) -> Iterator[str]:
+    """Yield the name of a copy of `template` that `fill` has populated, and drop the copy afterwards."""
     with bench.session(database="postgres") as superuser_connection:
-        _copy(superuser_connection, DATABASE, name)
+        _copy(superuser_connection, template, name)
         try:
             start = time.monotonic()
             with _as_owner_without_triggers(bench, name) as owner:

@@ -41,6 +41,9 @@ SECONDARY_INDEXES = """
     WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND NOT relispartition
       AND indexrelid NOT IN (SELECT conindid FROM pg_constraint)"""
 HISTORY = Path(__file__).with_name("history.sql")
+INCIDENT = Path(__file__).with_name("incident.sql")
+INCIDENT_EXPORTS = 10_000
+INCIDENT_PARTNER = "partner-1-1"
 
 
 def fill(bench: Bench, owner: psycopg.Connection, days: int) -> None:
@@ -57,9 +60,23 @@ def fill(bench: Bench, owner: psycopg.Connection, days: int) -> None:
     script = HISTORY.read_text(encoding="utf-8").replace("{import_columns}", import_columns)
     values = _make_parameters(bench.sizes.finished_jobs, days)
     with _defer_indexes(owner):
-        for statement in script.split(";\n"):
-            if statement.strip():
-                owner.execute(statement.encode(), values)
+        _run_script(owner, script, values)
+
+
+def add_incident(bench: Bench, owner: psycopg.Connection) -> None:
+    """Add exports that were reconciled as not delivered to a history. `owner` must have triggers disabled."""
+    denial = evidence.PartnerStatement(
+        received=False, reference="ticket 7", observed_by="user:olga", observed_at=datetime.now(UTC)
+    )
+    values = {"count": INCIDENT_EXPORTS, "partner": INCIDENT_PARTNER, "denied": evidence.encode(denial)}
+    values |= _make_parameters(bench.sizes.finished_jobs, MAX_DAYS)
+    _run_script(owner, INCIDENT.read_text(encoding="utf-8"), values)
+
+
+def _run_script(owner: psycopg.Connection, script: str, values: dict[str, object]) -> None:
+    for statement in script.split(";\n"):
+        if statement.strip():
+            owner.execute(statement.encode(), values)
 
 
 def _add_tenant(owner: psycopg.Connection, number: int) -> None:

@@ -1,10 +1,10 @@
-"""Benchmarks the console and the background jobs with three years of history, and with a tenth of it."""
+"""Benchmarks the console and the background jobs with three years of history, a tenth of it, and a large incident."""
 
 import re
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from statistics import median
 from typing import Any
@@ -14,15 +14,27 @@ from django.conf import settings
 from django.contrib import admin
 from django.contrib.auth.models import Group
 from django.db import connections
+from django.db.models import Model
 from django.test.utils import override_settings
-from django.urls import reverse
+from django.urls import resolve, reverse
 
 from config import startup
+from exports.actions.bulk_action import MAX_EXPORTS
 from exports.actions.change_contract import propose_contract
 from exports.background.backlogs import get_time_until_due
 from exports.conf import QUEUES_BY_ROLE
 from exports.database.rewinds import check_for_rewind
-from exports.models import Destination, ExportJob, FormerIdentifiers, PrivacyRequest, RequestKind, Tenant
+from exports.models import (
+    ContactField,
+    ContactImport,
+    Destination,
+    ExportJob,
+    FormerIdentifiers,
+    IdentifierList,
+    PrivacyRequest,
+    RequestKind,
+    Tenant,
+)
 from exports.models.base import ClockTimestamp
 from exports.operations.pruning import apply_retention
 from exports.privacy import processing
@@ -32,7 +44,7 @@ from exports.queue import sweeper
 from exports.states import Status
 from exports.support.periodic import BackgroundTask
 from reconciliation import polling, recovery
-from tests.bench import contacts, datasets, history
+from tests.bench import contacts, datasets, history, stock_admin
 from tests.bench.bench import Bench
 from tests.bench.crm_file import get_crm_file
 from tests.bench.results import Figure, compare, measure_seconds
@@ -44,7 +56,22 @@ from tests.support.roles import RoleClient, role, run_as
 
 SIZE_RATIO = 10
 MAX_GROWTH = 2
+MAX_LIST_RATIO = 4
+"""How many times a list may cost the stock changelist of its table."""
+MAX_SUMMARY_RATIO = 7
+"""The same for `SUMMARIES`, beside the exports' stock changelist."""
 MAX_RESPONSE_MS = 300.0
+"""The target of any other page."""
+MAX_INCIDENT_RATIO = 10
+SUMMARIES = ("index", "attention")
+LISTED_MODELS: dict[str | None, type[Model]] = {
+    **{f"exports_{model._meta.model_name}_changelist": model for model in stock_admin.MODELS},
+    "fields": ContactField,
+    "imports": ContactImport,
+    "lists": IdentifierList,
+    "privacy_requests": PrivacyRequest,
+}
+"""The table of each list, by the name of its URL."""
 SAMPLES = 5
 """How many times each cost is measured at each size."""
 FORMER_STATEMENTS_PER_MINUTE = 840
@@ -82,12 +109,28 @@ FILTER_TITLES = {
 
 @dataclass(slots=True)
 class PageTiming:
-    """A page's response status, queries and response times."""
+    """A page's response status and queries, and its response time beside that of a stock changelist.
+
+    Attributes:
+        rounds: The seconds that the page took, and those that the changelist took right after it.
+    """
 
     page: Page
+    user: str
     status: int
     queries: list[CapturedQuery]
-    milliseconds: list[float] = field(default_factory=list)
+    rounds: list[tuple[float, float]] = field(default_factory=list)
+
+    def summarize(self) -> Figure:
+        milliseconds, stock_milliseconds = (1000 * median(seconds) for seconds in zip(*self.rounds, strict=True))
+        ratio = median(seconds / stock_seconds for seconds, stock_seconds in self.rounds)
+        name = _describe(self.page)
+        detail = f"{milliseconds:.0f} ms / {stock_milliseconds:.0f} ms; {self.user}; {len(self.queries)} queries"
+        if self.page.name in SUMMARIES:
+            return Figure(name, ratio, "times a stock changelist", at_most=MAX_SUMMARY_RATIO, detail=detail)
+        if _find_listed_model(self.page):
+            return Figure(name, ratio, "times a stock changelist", at_most=MAX_LIST_RATIO, detail=detail)
+        return Figure(name, milliseconds, "ms", at_most=MAX_RESPONSE_MS, detail=detail)
 
 
 class Installation:
@@ -170,6 +213,7 @@ def run(bench: Bench) -> Iterator[Figure]:
     admin.autodiscover()  # the console is not loaded in a worker process
     with (
         override_settings(ALLOWED_HOSTS=["testserver"], EMAIL_BACKEND="django.core.mail.backends.dummy.EmailBackend"),
+        stock_admin.installed(),
         _install(bench, history.MAX_DAYS // SIZE_RATIO) as young,
         _install(bench, history.MAX_DAYS) as old,
     ):
@@ -179,6 +223,7 @@ def run(bench: Bench) -> Iterator[Figure]:
         yield from _compare_objections(young, old)
         yield _measure_quiet_overview(old)
         yield from _measure_all_pages(bench, old)
+        yield from _measure_incident(bench, old)
         yield _measure_retention(bench, old)
 
 
@@ -190,16 +235,16 @@ def _install(bench: Bench, days: int) -> Iterator[Installation]:
 
 
 def _compare_cost(
-    measure: str, young: Callable[[], None], old: Callable[[], None], at_most: float = MAX_GROWTH
+    measure: str, small: Callable[[], None], large: Callable[[], None], at_most: float = MAX_GROWTH
 ) -> Figure:
     """Do the same work in both installations in turn, so that a change in the machine's speed affects both."""
-    young_seconds, old_seconds = [], []
+    small_seconds, large_seconds = [], []
     for _ in range(SAMPLES):
-        young_seconds.append(measure_seconds(young))
-        old_seconds.append(measure_seconds(old))
-    young_ms = 1000 * median(young_seconds)
-    old_ms = 1000 * median(old_seconds)
-    return Figure(measure, old_ms / young_ms, "x", at_most=at_most, detail=f"{old_ms:.1f} ms / {young_ms:.1f} ms")
+        small_seconds.append(measure_seconds(small))
+        large_seconds.append(measure_seconds(large))
+    small_ms = 1000 * median(small_seconds)
+    large_ms = 1000 * median(large_seconds)
+    return Figure(measure, large_ms / small_ms, "x", at_most=at_most, detail=f"{large_ms:.1f} ms / {small_ms:.1f} ms")
 
 
 def _compare_pages(young: Installation, old: Installation) -> Iterator[Figure]:
@@ -240,6 +285,36 @@ def _measure_quiet_overview(installation: Installation) -> Figure:
     )
 
 
+def _measure_incident(bench: Bench, quiet: Installation) -> Iterator[Figure]:
+    with datasets.create(bench, "bench_incident", history.add_incident, template=quiet.database) as database:
+        troubled = Installation(bench, database)
+        path = reverse("admin:attention")
+        for user in ("a superuser", "large tenant"):
+            measure = f"Needs attention with {history.INCIDENT_EXPORTS:,} exports that were not delivered, {user}"
+            yield _compare_cost(
+                measure,
+                partial(quiet.open_page, user, path),
+                partial(troubled.open_page, user, path),
+                MAX_INCIDENT_RATIO,
+            )
+        yield _measure_replacement_form(troubled)
+
+
+def _measure_replacement_form(installation: Installation) -> Figure:
+    """Time the form, which has no target but to open. If one of its statements times out, the part fails."""
+    web_client = installation.clients["large tenant"]
+    partner = run_as(installation.api, Destination.objects.get, name=history.INCIDENT_PARTNER)
+    filters = {"destination": partner.id, "status": Status.FAILED}
+    path = resolve_url(web_client, Page("replace", f"{LIST}many/?kind=replace&matching=yes", filters))
+
+    began = time.perf_counter()
+    response = web_client.get(path)
+    seconds = time.perf_counter() - began
+    assert response.status_code == 200, response.status_code
+    assert f'data-adds="{MAX_EXPORTS - 1}"' in response.text, "All but the first have the people of another."
+    return Figure(f"opening Replace for {MAX_EXPORTS:,} of them", seconds, "s")
+
+
 def _measure_retention(bench: Bench, installation: Installation) -> Figure:
     count = run_as(installation.api, FormerIdentifiers.objects.count)
     run_as(installation.aliases["worker"], check_for_rewind)
@@ -252,13 +327,13 @@ def _measure_retention(bench: Bench, installation: Installation) -> Figure:
 
 
 def _measure_all_pages(bench: Bench, installation: Installation) -> Iterator[Figure]:
-    """Report each page's response time for its slowest user, and count the queries that scan a whole table."""
-    timing = []
+    """Report each page's cost for its slowest user, and count the queries that scan a whole table."""
+    timing: list[PageTiming] = []
     with _redirect_reconciliation(bench, installation.database):
         for user, slug in USERS.items():
             pages = run_as(installation.api, _prepare_pages, slug or "tenant-2")
-            timing += [(user, page) for page in _measure_pages(installation.clients[user], pages, bench.rounds)]
-        full_scans = find_full_scans([query for _, page in timing for query in page.queries])
+            timing += [_measure_page(installation, user, page, bench.rounds) for page in pages]
+        full_scans = find_full_scans([query for page in timing for query in page.queries])
     yield from _summarize(timing)
     for query in sorted(full_scans):
         bench.report(query[:500])
@@ -290,23 +365,31 @@ def _prepare_pages(slug: str) -> list[Page]:
     return list_pages(tenant)
 
 
-def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
-    """Load each page, and record its database queries and response times.
+def _measure_page(installation: Installation, user: str, page: Page, rounds: int) -> PageTiming:
+    """Load a page and a stock changelist in turn: that of the table which it lists, or else that of the exports.
 
     If a page is reached by submitting a form, both requests are timed and the longer time is recorded.
     """
-    for page in pages:
+    web_client = installation.clients[user]
+    stock_path = stock_admin.changelist_url(_find_listed_model(page) or ExportJob)
+    open_stock_page = partial(installation.open_page, "a superuser", stock_path)
+
+    path = resolve_url(web_client, page)
+    with capture_queries(web_client.alias) as queries:
+        response = web_client.get(path)
+    timing = PageTiming(page, user, response.status_code, queries)
+    for _ in range(rounds):
+        began = time.perf_counter()
         path = resolve_url(web_client, page)
-        with capture_queries(web_client.alias) as queries:
-            response = web_client.get(path)
-        timing = PageTiming(page, response.status_code, queries)
-        for _ in range(times):
-            began = time.perf_counter()
-            path = resolve_url(web_client, page)
-            arrived = time.perf_counter()
-            web_client.get(path)
-            timing.milliseconds.append(max(arrived - began, time.perf_counter() - arrived) * 1000)
-        yield timing
+        arrived = time.perf_counter()
+        web_client.get(path)
+        seconds = max(arrived - began, time.perf_counter() - arrived)
+        timing.rounds.append((seconds, measure_seconds(open_stock_page)))
+    return timing
+
+
+def _find_listed_model(page: Page) -> type[Model] | None:
+    return LISTED_MODELS.get(resolve(urlsplit(page.path).path).url_name)
 
 
 def _describe(page: Page) -> str:
@@ -318,12 +401,11 @@ def _describe(page: Page) -> str:
     return " ".join(["the list of exports", *filters])
 
 
-def _summarize(timing: list[tuple[str, PageTiming]]) -> Iterator[Figure]:
-    by_page: dict[str, list[tuple[float, str, PageTiming]]] = {}
-    for user_label, each in timing:
-        by_page.setdefault(_describe(each.page), []).append((median(each.milliseconds), user_label, each))
-    for name, found in by_page.items():
-        slowest, user_label, each = max(found, key=lambda one: one[0])
-        statuses = ", ".join(sorted({str(one.status) for _, _, one in found}))
-        detail = f"{user_label}; {len(each.queries)} queries; status {statuses}"
-        yield Figure(name, slowest, "ms", at_most=MAX_RESPONSE_MS, detail=detail)
+def _summarize(timing: list[PageTiming]) -> Iterator[Figure]:
+    by_page: dict[str, list[PageTiming]] = {}
+    for each in timing:
+        by_page.setdefault(_describe(each.page), []).append(each)
+    for found in by_page.values():
+        slowest = max((each.summarize() for each in found), key=lambda figure: figure.value)
+        statuses = ", ".join(sorted({str(each.status) for each in found}))
+        yield replace(slowest, detail=f"{slowest.detail}; status {statuses}")
