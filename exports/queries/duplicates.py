@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import NamedTuple
 from uuid import UUID
 
-from django.db.models import Exists, Func, JSONField, OuterRef, Q, Subquery
+from django.db.models import Func, JSONField, OuterRef, Q, Subquery
 
 from exports.access import TenantScope
 from exports.delivery.evidence import PartnerStatement
@@ -129,13 +129,15 @@ def _find_candidates(scope: TenantScope, limit: int) -> list[UUID]:
     arrived = earlier.alias(yes=Subquery(yeses.values("id")[:1])).filter(
         Q(status=Status.COMPLETED) | Q(yes__isnull=False)
     )
-    replacements = ExportJob.objects.filter(
-        Exists(arrived),
-        ~Exists(DuplicateClosure.objects.filter(job_id=OuterRef("id"))),
-        ~Exists(CreationRequest.objects.filter(job_id=OuterRef("id"), partner_deduplicates=True)),
-        status=Status.COMPLETED,
-        replaces_job_id__isnull=False,
-    )
+    closures = DuplicateClosure.objects.filter(job_id=OuterRef("id"))
+    ignoring = CreationRequest.objects.filter(job_id=OuterRef("id"), partner_deduplicates=True)
+    delivered = ExportJob.objects.filter(status=Status.COMPLETED, replaces_job_id__isnull=False)
+    # As joins, these could be planned as scans too, and the sorting by turn would read them to the end.
+    replacements = delivered.alias(
+        arrival=Subquery(arrived.values("id")[:1]),
+        closure=Subquery(closures.values("job_id")[:1]),
+        ignored=Subquery(ignoring.values("job_id")[:1]),
+    ).filter(arrival__isnull=False, closure__isnull=True, ignored__isnull=True)
     return [job.original_id for job in order_by_turn(scope.narrow(replacements)).only("replaces_job_id")[:limit]]
 
 
