@@ -8,6 +8,7 @@ connection errors quote those.
 import re
 from email.errors import HeaderParseError
 from email.headerregistry import Address
+from email.policy import SMTP
 from email.utils import formataddr
 from email.utils import unquote as unquote_name
 from typing import Any
@@ -138,6 +139,9 @@ def parse_sender(sender: str) -> str:
     if match := re.fullmatch(r'(".*"|[^<>\r\n]*?) *<(.*)>', address):
         name, address = match.groups()
     try:
+        header = SMTP.header_factory("From", sender)
+        if sender.isascii() and sender.isprintable() and len(header.addresses) == 1 and not header.defects:
+            return sender  # It may have a comment, as in "exports@example.org (Harbour Trust)".
         mailbox = Address(unquote_name(name), addr_spec=address)
         ascii_mailbox = Address(username=mailbox.username, domain=mailbox.domain.encode("idna").decode())
         return formataddr((mailbox.display_name, ascii_mailbox.addr_spec))

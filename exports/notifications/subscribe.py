@@ -59,10 +59,20 @@ def list_due_defaults(tenants: QuerySet[Tenant]) -> list[Subscription]:
             if kinds and not any(map(_takes_place_of_default, own)):
                 due.append(Subscription(tenant_id=tenant_id, user_id=reader.user_id, kinds=kinds, is_default=True))
             for subscription in own:
-                if subscription.follows_role and set(subscription.kinds) != set(kinds):
-                    subscription.kinds = kinds
+                if subscription.follows_role and _follow_role(subscription, kinds, own):
                     due.append(subscription)
     return due
+
+
+def _follow_role(default: Subscription, kinds: list[str], own: list[Subscription]) -> bool:
+    """Give a default the `kinds` of its user's role, and return whether that changes it.
+
+    It gains no kind that the user has already chosen elsewhere, which would double that email or override a digest.
+    """
+    chosen = {kind for other in own if other.destination_id is None for kind in other.kinds}
+    before = set(default.kinds)
+    default.kinds = [kind for kind in kinds if kind in before or kind not in chosen]
+    return set(default.kinds) != before
 
 
 def _takes_place_of_default(own: Subscription) -> bool:

@@ -62,8 +62,8 @@ class _TopicKey(NamedTuple):
     permissions: tuple[str, ...]
     is_settled: bool
     is_second_copy: bool
-    stalled_import_id: UUID | None
-    """Each stalled source is a topic of its own, because the list of imports does not show it."""
+    subject_id: UUID | None
+    """Each stalled source and each schedule is a topic of its own, because their lists do not show the problem."""
 
 
 def _get_record_id(event: FeedEvent) -> UUID | None:
@@ -96,7 +96,7 @@ def _group(kind: FeedKind, events: Sequence[FeedEvent]) -> dict[_TopicKey, list[
             permissions=kind.duty.permissions if import_duties is None else import_duties.get(event.subject_id, ()),
             is_settled=_get_record_id(event) in settled,
             is_second_copy=kind is FeedKind.FAILED and event.detail == FailureReason.ORIGINAL_DELIVERED,
-            stalled_import_id=event.subject_id if kind is FeedKind.SOURCE_STALLED else None,
+            subject_id=event.subject_id if kind is FeedKind.SOURCE_STALLED or kind.subject == "schedule" else None,
         )
         groups[key].append(event)
     return groups

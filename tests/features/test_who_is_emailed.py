@@ -448,6 +448,21 @@ def test_default_adds_nothing_to_a_choice_about_problems(server: MailServer, des
     assert collect(server).keys() == {"clerk"}
 
 
+def test_default_gains_no_kind_that_its_user_has_chosen_elsewhere(server: MailServer, destination: Destination) -> None:
+    user = add_user(destination.tenant, "operator")
+    collect(server)
+    SubscriptionFactory.create(
+        tenant=destination.tenant, by_email=True, user=user, kinds=[FeedKind.IMPORT_FAILED], is_active=False
+    )
+    user.groups.add(Group.objects.get(name=TEAM["manager"]))
+    collect(server)
+
+    end_import("Failed")(destination)
+
+    assert collect(server) == {}
+    assert FeedKind.IMPORT_WAITING in Subscription.objects.get(is_default=True).kinds
+
+
 def test_edited_default_adds_only_what_was_ticked(server: MailServer, destination: Destination) -> None:
     clerk = signed_in(add_user(destination.tenant, "clerk"))
     collect(server)

@@ -110,6 +110,8 @@ def _concerns_user(request: HttpRequest, stall: health.Stall) -> bool:
     match stall.item:
         case models.ContactImport() | models.Sync():
             return may(request, IMPORT_PERMISSIONS[stall.item.target])
+        case models.PrivacyNotice() if may(request, ADMINISTRATOR):  # They are emailed about it.
+            return True
         case models.PrivacyRequest() | models.PrivacyNotice() | models.Subscription():
             # The reason may quote what only this page's readers may see.
             return may(request, PAGES[type(stall.item)].permission)
@@ -126,6 +128,9 @@ def _describe(request: HttpRequest, stall: health.Stall) -> AttentionItem:
     page = PAGES.get(type(stall.item))
     if page and may(request, page.permission):
         return replace(item, action="Open", url=page.get_url(stall.item))
+    if isinstance(stall.item, models.PrivacyNotice) and stall.item.problem:  # It may quote the request.
+        step = "look up the cause on the request's page"
+        item = replace(item, summary=advise(request, stall.item.destination.tenant_id, "view_privacyrequest", step))
     return replace(item, action="Check health", url=reverse("admin:health"))
 
 

@@ -220,6 +220,28 @@ def test_link_about_several_shows_them_all(approved_destination: Destination, ki
     assert len(set(re.findall(r'href="/admin/(?:imports|exports/exportjob)/([0-9a-f-]{36})/', page.text))) == 3
 
 
+def test_administrator_sees_an_unsent_notice_without_its_cause(approved_destination: Destination) -> None:
+    user = subscribe(approved_destination.tenant, ADMINISTRATOR, FeedKind.NOTICE_UNSENT)
+    officer = UserFactory.create(tenants=[approved_destination.tenant], role="Privacy officers", email="")
+    fail_notice(approved_destination)
+
+    (link,) = receive_links()
+
+    page = text_of(open_alder(user).get(link, follow=True))
+    assert f"Notice not sent {approved_destination.name} Ask {officer.username} to look up the cause" in page
+    assert "Mailbox full." not in page
+
+
+def test_each_schedule_has_its_own_link(approved_destination: Destination) -> None:
+    user = subscribe(approved_destination.tenant, ADMINISTRATOR, FeedKind.MISSED)
+    for _ in range(2):
+        omit_run(RunOutcome.MISSED)(approved_destination)
+
+    pages = [text_of(open_alder(user).get(link, follow=True)) for link in receive_links()]
+
+    assert [RunOutcome.MISSED.label in page for page in pages] == [True, True]
+
+
 def test_each_stalled_source_has_its_own_link(destination: Destination) -> None:
     subscribe(destination.tenant, MANAGER, FeedKind.SOURCE_STALLED)
     records = [ImportFactory.create(tenant=destination.tenant, stalled=True, source=way) for way in ("api", "command")]

@@ -15,7 +15,7 @@ from config import local_installation
 from config.env import BASE_DIR, URL_VARIABLE, read_environment
 from config.management.commands import backup
 from config.processes import build_environment, resolve_variables
-from config.service_urls import parse_database_url, parse_public_url
+from config.service_urls import parse_database_url, parse_public_url, parse_sender
 from tests.support.installation import run_python
 
 REQUIRED = {
@@ -232,3 +232,8 @@ def test_backup_does_not_create_its_directory_below_an_empty_mount_point(tmp_pat
         backup.Command().handle(path=None, daily=False)
 
     assert list(tmp_path.iterdir()) == []
+
+
+@pytest.mark.parametrize("sender", ["exports@example.org (Harbour Trust)", '"Harbour" Trust <exports@example.org>'])
+def test_valid_sender_is_left_as_it_is(sender: str) -> None:
+    assert parse_sender(sender) == sender
