@@ -81,17 +81,20 @@ def _make_recorder(found: list[CapturedQuery], alias: str) -> Any:
 def find_full_scans(queries: list[CapturedQuery], tables: frozenset[str] = GROWS_WITH_EXPORTS) -> set[str]:
     """Return a description of each query that needs a full scan of any table in `tables`.
 
-    The queries are planned with sequential scans disabled, so PostgreSQL chooses a full scan only if it has
-    no suitable index. Duplicate queries are checked only once.
+    The queries are planned with sequential scans disabled, so PostgreSQL chooses one only if it has no suitable index.
+    In a small table, it can still find a whole index cheaper to read than a long list of keys, as version 15 does. So a
+    full scan counts only if the query has one with plain index scans disabled too. Duplicates are checked only once.
     """
     full_indexes = _list_full_indexes()
     distinct = {(query.alias, query.text): query for query in reversed(queries)}
-    return {
-        f"{found}: {query.text}"
-        for query in distinct.values()
-        if query.text.lstrip().upper().startswith(EXPLAINABLE)
-        for found in _find_scans(_plan(query), full_indexes, tables)
-    }
+    found: set[str] = set()
+    for query in distinct.values():
+        if not query.text.lstrip().upper().startswith(EXPLAINABLE):
+            continue
+        scans = list(_find_scans(_plan(query, FULL_SCAN_SETTINGS), full_indexes, tables))
+        if scans and any(_find_scans(_plan(query, (*FULL_SCAN_SETTINGS, "enable_indexscan")), full_indexes, tables)):
+            found.update(f"{scan}: {query.text}" for scan in scans)
+    return found
 
 
 def count_rows_handled(queries: list[CapturedQuery]) -> int:
@@ -110,14 +113,14 @@ def _count_rows(node: dict[str, Any]) -> int:
     return int(per_loop * node["Actual Loops"]) + sum(map(_count_rows, node.get("Plans", ())))
 
 
-def _plan(query: CapturedQuery) -> dict[str, Any]:
+def _plan(query: CapturedQuery, disabled: tuple[str, ...]) -> dict[str, Any]:
     with connections[query.alias].cursor() as cursor:
-        cursor.execute(f"SET {' = off; SET '.join(FULL_SCAN_SETTINGS)} = off")
+        cursor.execute(f"SET {' = off; SET '.join(disabled)} = off")
         try:
             cursor.execute(f"EXPLAIN (FORMAT JSON) {query.text}", query.parameters)
             explained = cursor.fetchone()[0]
         finally:
-            cursor.execute(f"RESET {'; RESET '.join(FULL_SCAN_SETTINGS)}")
+            cursor.execute(f"RESET {'; RESET '.join(disabled)}")
     plan: dict[str, Any] = (json.loads(explained) if isinstance(explained, str) else explained)[0]["Plan"]
     return plan
 
