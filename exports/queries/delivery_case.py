@@ -131,7 +131,7 @@ def find_shared_names(jobs: Sequence[ExportJob]) -> set[str]:
         expected_file_name__in={job.expected_file_name for job in jobs},
     )
     counted = same_name.values("expected_file_name").annotate(count=Count("id"))
-    return set(counted.filter(count__gt=1).values_list("expected_file_name", flat=True))
+    return {str(name) for name in counted.filter(count__gt=1).values_list("expected_file_name", flat=True)}
 
 
 def find_standing_cancellations(job: ExportJob) -> QuerySet[CancellationRequest]:

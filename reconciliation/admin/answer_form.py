@@ -141,13 +141,13 @@ class AnswerForm(ActionForm):
     )
 
     def __init__(
-        self, data: QueryDict | None, *, case: AttemptCase, actor: str, approvers: str, may_decide: bool
+        self, data: QueryDict | None, *, case: AttemptCase, actor: str, who_decides: str, may_decide: bool
     ) -> None:
         job = case.job
         super().__init__(data, initial={"attempt_id": job.attempt_id, "recorded_status": job.status})
         self.case = case
         self.actor = actor
-        self.approvers = approvers
+        self.who_decides = who_decides
         self.may_decide = may_decide
         self.other_outcomes = OTHER_OUTCOMES[job.status] if may_decide else ()
         if case.open_answer:
@@ -169,7 +169,7 @@ class AnswerForm(ActionForm):
         choices = {}
         for answer in (*list_answers(self.case), NO_ANSWER):
             answered = self.case.with_records(self._list_new_records(answer))
-            choices[str(answer)] = describe_choice(answer, answered, self.approvers, may_decide=self.may_decide)
+            choices[str(answer)] = describe_choice(answer, answered, self.who_decides, may_decide=self.may_decide)
         return choices
 
     @property
@@ -189,7 +189,9 @@ class AnswerForm(ActionForm):
     @property
     def other_buttons(self) -> list[OtherButton]:
         return [
-            OtherButton(outcome, BUTTONS[outcome], describe_consequence(NO_ANSWER, self.case, outcome, self.approvers))
+            OtherButton(
+                outcome, BUTTONS[outcome], describe_consequence(NO_ANSWER, self.case, outcome, self.who_decides)
+            )
             for outcome in self.other_outcomes
         ]
 

@@ -8,8 +8,6 @@ from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 
-from exports.admin.base.access import may
-from exports.admin.base.colleagues import name_colleagues
 from exports.admin.base.forms import posted_data
 from exports.admin.base.reauthentication import require_reauthentication
 from exports.admin.base.stale_forms import StaleGuard
@@ -28,6 +26,7 @@ from exports.queries.history import History
 from exports.states import Status
 from reconciliation.actions import Decision, DecisionResult, add_evidence
 from reconciliation.admin.answer_form import AnswerForm
+from reconciliation.admin.choices import say_who_decides
 from reconciliation.answers import ArrivalAnswer
 from reconciliation.case import AttemptCase, load_attempt_case
 from reconciliation.conf import ALIAS
@@ -83,7 +82,7 @@ class AnswerPage(ExportAction):
 
     def get_banner(self) -> Banner | None:
         unfilled = AnswerForm(
-            None, case=self.case, actor=self.actor, approvers=self.approvers, may_decide=self.may_decide
+            None, case=self.case, actor=self.actor, who_decides=self.who_decides, may_decide=self.may_decide
         )
         does_yes_decide = unfilled.choices[ArrivalAnswer.RECEIVED].outcome is Status.COMPLETED
         is_original = self.record.replaces_job_id is None
@@ -94,16 +93,13 @@ class AnswerPage(ExportAction):
             "data": posted_data(self.request),
             "case": self.case,
             "actor": self.actor,
-            "approvers": self.approvers,
+            "who_decides": self.who_decides,
             "may_decide": self.may_decide,
         }
 
     @cached_property
-    def approvers(self) -> str:
-        """Who decides whether a file that did not arrive is sent again."""
-        if may(self.request, "replace_exportjob"):
-            return "you"
-        return name_colleagues(self.request, self.record.tenant_id, "replace_exportjob") or "an approver"
+    def who_decides(self) -> str:
+        return say_who_decides(self.request, self.record.tenant_id, "it")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         history = self.history

@@ -8,8 +8,8 @@ from uuid import UUID
 
 from django.http import HttpRequest
 
-from exports.admin.base.access import may, tenant_scope
-from exports.admin.base.colleagues import advise, name_colleagues
+from exports.admin.base.access import tenant_scope
+from exports.admin.base.colleagues import advise
 from exports.admin.exports import partner_message
 from exports.admin.exports.bulk_replace import is_replacement_advised
 from exports.admin.exports.next_steps import list_next_steps
@@ -18,6 +18,7 @@ from exports.queries.attention import find_undecided_exports
 from exports.queries.evidence_text import name_outcome
 from exports.queries.history import History
 from exports.states import UNFINISHED, Status
+from reconciliation.admin.choices import say_who_decides
 from reconciliation.bulk_reconciliation import NOW_DISPUTED, SKIPPED, STILL_UNKNOWN
 from reconciliation.proposals import OUTCOMES, Category, Proposal
 
@@ -192,16 +193,9 @@ def _warn_of_denial(request: HttpRequest, card: FileCard, exports: Sequence[Prop
         f"Go on only if they checked their log after we sent {last}, {partner_message.describe_sending_time(latest)}. "
         "Otherwise people could be contacted twice, or after they have opted out."
     )
-    if not any(export.proposal.may_be_replaced for export in exports):
-        return replace(card, step=step)
-
-    if may(request, "replace_exportjob"):
-        next_step = f"Next, you decide whether to send {them} again."
-    elif names := name_colleagues(request, latest.tenant_id, "replace_exportjob"):
-        next_step = f"Next, {names} decides whether to send {them} again."
-    else:
-        next_step = advise(request, latest.tenant_id, "replace_exportjob", f"send {them} again")
-    return replace(card, explanation=f"Nothing is sent again by itself. {next_step}", step=step)
+    may_be_replaced = any(export.proposal.may_be_replaced for export in exports)
+    explanation = say_who_decides(request, latest.tenant_id, them) if may_be_replaced else ""
+    return replace(card, explanation=explanation, step=step)
 
 
 def _advise_on_decided(

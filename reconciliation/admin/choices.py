@@ -2,7 +2,12 @@
 
 from collections.abc import Iterator
 from typing import Final, NamedTuple
+from uuid import UUID
 
+from django.http import HttpRequest
+
+from exports.admin.base.access import may
+from exports.admin.base.colleagues import advise, name_colleagues
 from exports.admin.exports.partner_message import describe_sending_time
 from exports.delivery.control_files import are_control_files_missing
 from exports.delivery.proof_rules import UNPROVEN, Conclusion, evaluate_file, find_missing_files
@@ -55,21 +60,32 @@ def list_answers(case: AttemptCase) -> list[ArrivalAnswer]:
     return [answer for answer in ArrivalAnswer if answer is not ArrivalAnswer.INCOMPLETE or has_control_files]
 
 
-def describe_choice(answer: str, case: AttemptCase, approvers: str, *, may_decide: bool) -> Choice:
+def say_who_decides(request: HttpRequest, tenant_id: UUID, files: str) -> str:
+    """Say what happens after `files`, which is "it" or "them", is marked as not delivered."""
+    if may(request, "replace_exportjob"):
+        next_step = f"Next, you decide whether to send {files} again."
+    elif names := name_colleagues(request, tenant_id, "replace_exportjob"):
+        next_step = f"Next, {names} decides whether to send {files} again."
+    else:
+        next_step = advise(request, tenant_id, "replace_exportjob", f"send {files} again")
+    return f"Nothing is sent again by itself. {next_step}"
+
+
+def describe_choice(answer: str, case: AttemptCase, who_decides: str, *, may_decide: bool) -> Choice:
     """Say what follows from an answer, or from `NO_ANSWER`. `case` already includes it."""
     outcome = choose_outcome(answer, case) if may_decide else None
     labels = DOWNLOAD_LABELS if case.job.destination.traits.stores_files else LABELS
-    consequence = describe_consequence(answer, case, outcome, approvers)
+    consequence = describe_consequence(answer, case, outcome, who_decides)
     warnings = tuple(_list_warnings(answer, case, outcome, may_decide=may_decide))
     return Choice(labels.get(answer, ""), case, outcome, consequence, warnings)
 
 
-def describe_consequence(answer: str, case: AttemptCase, outcome: Status | None, approvers: str) -> str:
-    """`approvers` names who may replace the export, such as "you" or "ruth or tom"."""
-    return " ".join(_list_consequences(answer, case, outcome, approvers))
+def describe_consequence(answer: str, case: AttemptCase, outcome: Status | None, who_decides: str) -> str:
+    """`who_decides` is the result of `say_who_decides()`."""
+    return " ".join(_list_consequences(answer, case, outcome, who_decides))
 
 
-def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None, approvers: str) -> Iterator[str]:
+def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None, who_decides: str) -> Iterator[str]:
     job = case.job
     replacement = case.history.replacement
     has_running_replacement = replacement is not None and replacement.status in UNFINISHED
@@ -89,14 +105,14 @@ def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None, a
         yield "The outcome stays unknown."
 
     if outcome is Status.FAILED:
-        yield from _list_consequences_of_failure(answer, case, approvers)
+        yield from _list_consequences_of_failure(answer, case, who_decides)
     elif outcome is None and answer == ArrivalAnswer.INCOMPLETE:
         yield _say_whether_control_file_follows(case)
 
 
-def _list_consequences_of_failure(answer: str, case: AttemptCase, approvers: str) -> Iterator[str]:
+def _list_consequences_of_failure(answer: str, case: AttemptCase, who_decides: str) -> Iterator[str]:
     if case.may_be_replaced:
-        yield f"Nothing is sent again by itself. Next, {approvers} can decide whether to send it again."
+        yield who_decides
     elif case.history.replacement is None:
         yield "We will not resend this file."
 

@@ -348,7 +348,7 @@ def test_denial_names_who_decides_next_and_the_risk(staff: RoleClient, approved_
 
     consequence = read_choice(staff.get(get_url(job)), "missing").consequence
 
-    assert "Nothing is sent again by itself. Next, tom can decide whether to send it again." in consequence
+    assert "Nothing is sent again by itself. Next, tom decides whether to send it again." in consequence
     assert consequence.endswith("Otherwise people could be contacted twice, or after they have opted out.")
 
 

@@ -245,6 +245,15 @@ def test_reply_that_is_submitted_twice_confirms_nothing(staff: RoleClient, job: 
     assert BulkAction.objects.get().confirmed_at is None
 
 
+def test_reply_after_the_confirmation_is_not_dropped_silently(staff: RoleClient, job: ExportJob) -> None:
+    path = open_form(staff, job)
+    old_tab = fields_of(staff.get(path)) | tick("missing", job) | SOURCE
+    preview(staff, path, **tick("received", job))
+    confirm(staff, path)
+
+    assert "already confirmed, so the form changed nothing" in text_of(staff.post(path, old_tab, follow=True))
+
+
 def test_yes_disputes_a_failure_that_was_recorded_after_the_preview(staff: RoleClient, job: ExportJob) -> None:
     path = open_form(staff, job)
     preview(staff, path, **tick("received", job))

@@ -1,4 +1,4 @@
-"""Writes tests/protocol/admin/forms.txt: what follows each banner of docs/reference/banners.md.
+"""Writes tests/protocol/admin/forms.txt: what follows each banner of banners.md.
 
 That is where its links lead, the emails that it offers, and what the forms for one export and for several would do.
 """
@@ -24,6 +24,7 @@ from exports.admin.exports.situations import Situation
 from exports.models import ExportJob
 from exports.queries.delivery_case import find_shared_names
 from reconciliation.admin.answer_form import AnswerForm
+from reconciliation.admin.choices import say_who_decides
 from reconciliation.answers import ArrivalAnswer
 from reconciliation.case import AttemptCase, load_attempt_cases
 from reconciliation.proposals import Category, PartnerReply, PastedFile
@@ -103,7 +104,8 @@ def _describe_answers(steps: NextSteps, case: AttemptCase) -> Iterator[str]:
     if not (may_decide or steps.is_offered("answer")):
         return
     yield "Ask: " + " ".join(list_questions(case.history))
-    form = AnswerForm(None, case=case, actor="user:rudi", approvers="ruth", may_decide=may_decide)
+    who_decides = say_who_decides(steps.request, case.job.tenant_id, "it")
+    form = AnswerForm(None, case=case, actor="user:rudi", who_decides=who_decides, may_decide=may_decide)
     for answer, choice in form.choices.items():
         if choice.label or choice.outcome:
             yield f"Answer {answer}: [{choice.button}] {choice.consequence} {' '.join(choice.warnings)}"
