@@ -64,7 +64,6 @@ nav:
       - reference/backups.md
   - Console reference:
       - reference/exports.md
-      - reference/banners.md
       - reference/contacts.md
       - reference/fetching-files.md
       - reference/reading-files.md

@@ -4,7 +4,7 @@ Its reader is a clerk with a telephone in one hand. So it uses the partner's nam
 protocol's terms. It says only what the records show, and calls the rest "not known". `next_steps` chooses the task.
 
 Its sentences are here, except those that other places repeat: the causes of failures (`evidence_text`), reports about
-a file (`news`), `remedies`, and exports of the same people (`same_mailing`). docs/reference/banners.md shows
+a file (`news`), `remedies`, and exports of the same people (`same_mailing`). tests/protocol/admin/banners.md shows
 them whole, as each role reads them.
 """
 

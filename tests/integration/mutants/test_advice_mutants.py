@@ -1,4 +1,4 @@
-"""Without any one branch of the advice, docs/reference/banners.md would change, and so `make test` would fail."""
+"""Without any one branch of the advice, tests/protocol/admin/banners.md would change, and so `make test` would fail."""
 
 from collections.abc import Callable
 from functools import partial

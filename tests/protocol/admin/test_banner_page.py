@@ -1,4 +1,4 @@
-"""Generates docs/reference/banners.md and forms.txt, so that every change to the console's advice shows in a diff."""
+"""Generates banners.md and forms.txt, so that every change to the console's advice shows in a diff."""
 
 import os
 import re
@@ -26,13 +26,12 @@ from tests.support.docs.banners import (
     sign_in_team,
 )
 from tests.support.docs.forms import describe_forms
-from tests.support.docs.pages import DOCS
 from tests.support.factories import UserFactory
 from tests.support.roles import RoleClient, role
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
-PAGE = DOCS / "reference/banners.md"
+PAGE = Path(__file__).with_name("banners.md")
 FORMS = Path(__file__).with_name("forms.txt")
 UPDATE = "EXPORT_TEST_WRITE_BANNERS"
 

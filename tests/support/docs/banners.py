@@ -1,4 +1,4 @@
-"""Writes the sections of docs/reference/banners.md, from what the views pass to their templates."""
+"""Writes the sections of tests/protocol/admin/banners.md, from what the views pass to their templates."""
 
 import re
 from collections import defaultdict
@@ -44,7 +44,7 @@ INTRODUCTION = """\
 # Banners
 
 This page shows what each member of a team reads on an export's page, and what they can click.
-[Exports](exports.md#what-an-export-offers) has the rules.
+[Exports](../../../docs/reference/exports.md#what-an-export-offers) has the rules.
 A test generates it from the console's code. Every time is shown as 03:00, and “…” repeats the export's own banner.
 
 | Reader | Role |
