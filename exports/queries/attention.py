@@ -50,12 +50,13 @@ MAX_RECENT_EVIDENCE = 5_000
 
 A contradiction is delivery evidence that disagrees with an export's recorded outcome. Routine
 evidence (records of normal delivery steps and positive acknowledgments) does not count toward
-this limit.
+this limit. Nor does evidence that a reconciliation has followed, or a large incident would use it up.
 """
 MAX_RECENT_DECISIONS = 1_000
 """The maximum number of recent manual decisions to check for contradictions with the delivery evidence.
 
-A manual decision is a reconciliation or a correction. The limit applies to each kind separately.
+A manual decision is a reconciliation or a correction. The limit applies to each kind separately, and counts only
+the decisions that evidence has followed.
 """
 MAX_WAITING = 50
 """The maximum number of queued exports to count per destination. Counting stops at this number."""
@@ -227,12 +228,16 @@ def _find_late_evidence() -> list[ExportAttemptEvent]:
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE)
     # This is the predicate of the index ix_x_attempt_events_late.
     is_routine = Func("detail", function="exports_is_routine_evidence", output_field=BooleanField())
-    candidates = list(evidence.exclude(is_routine).values_list("id", flat=True)[:MAX_RECENT_EVIDENCE])
+    # Unlike a join, these subqueries let the scan of the newest records stop at its limit.
+    decisions = events.filter(kind=EventKind.RECONCILED, job_id=OuterRef("job_id"), id__gt=OuterRef("id"))
+    unusual = evidence.exclude(is_routine).alias(decision=Subquery(decisions.values("id")[:1]))
+    candidates = list(unusual.filter(decision__isnull=True).values_list("id", flat=True)[:MAX_RECENT_EVIDENCE])
 
     # Routine evidence can also be late: a stalled worker may record it after a user has decided the outcome.
-    following = ArraySubquery(evidence.filter(job_id=OuterRef("job_id"), id__gt=OuterRef("id")).order_by().values("id"))
+    following = evidence.filter(job_id=OuterRef("job_id"), id__gt=OuterRef("id")).order_by().values("id")
+    followed = events.alias(next_id=Subquery(following[:1])).filter(next_id__isnull=False)
     for kind in (EventKind.RECONCILED, EventKind.CORRECTED):
-        for ids in events.filter(kind=kind).values_list(following, flat=True)[:MAX_RECENT_DECISIONS]:
+        for ids in followed.filter(kind=kind).values_list(ArraySubquery(following), flat=True)[:MAX_RECENT_DECISIONS]:
             candidates += ids
 
     transitions = events.exclude(kind=EventKind.DELIVERY_EVIDENCE)

@@ -86,6 +86,21 @@ def test_later_problem_is_among_the_exports_that_need_attention(
     assert str(failed[2].id) not in listed
 
 
+def test_dispute_stays_listed_after_many_reconciliations(
+    operator: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for limit in ("MAX_RECENT_EVIDENCE", "MAX_RECENT_DECISIONS"):
+        monkeypatch.setattr(f"exports.queries.attention.{limit}", 1)
+    published_late = situations.denied(approved_destination)
+    transitions.append_evidence(published_late, transitions.published(published_late))
+    denied_later = situations.save_no(situations.delivered(approved_destination))
+
+    situations.denied(DestinationFactory.create(approved=True))
+
+    disputed = [item.subject_url for item in operator.get(ATTENTION).context["items"] if item.label == "Disputed"]
+    assert disputed == [export_url(published_late.id), export_url(denied_later.id)]
+
+
 def test_later_problems_get_rows_beside_failed_files_of_changes(
     operator: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
