@@ -8,7 +8,7 @@ from typing import Final
 
 from django.db.models import Q, QuerySet
 
-from exports.actions.bulk_action import BUSY
+from exports.actions.bulk_action import BEFORE_UPGRADE, BUSY
 from exports.delivery.evidence import PartnerStatement
 from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.states import UNFINISHED, EventKind, FailureReason, Status
@@ -24,7 +24,6 @@ SKIPPED: Final = "Skipped"
 STILL_UNKNOWN: Final = "StillUnknown"
 NOW_DISPUTED: Final = "AnswerSaved"
 CHANGED: Final = "ChangedMeanwhile"
-BEFORE_UPGRADE: Final = "BeforeUpgrade"
 
 
 def find_other_exports_at_risk(action: BulkAction) -> QuerySet[ExportJob]:

@@ -71,6 +71,7 @@ CANCELLED_TOO_LATE = "CancelledTooLate"
 MAY_HAVE_ARRIVED = "MayHaveArrived"
 NOT_TICKED = "NotTicked"
 RECORDS_CHANGED = "RecordsChanged"
+BEFORE_UPGRADE = "BeforeUpgrade"
 BATCH_SIZE = 200
 MAX_BATCH_SECONDS = 5.0
 """The time limit for one batch of a bulk action.
@@ -114,13 +115,15 @@ class DismissalProposal(BaseModel):
     """What a user has agreed to dismiss, for one export of a bulk dismissal.
 
     Attributes:
-        problem: The result of `summarize_problem()` when they agreed. Releases up to 2.1 did not store it.
+        problem: The result of `summarize_problem()` when they agreed.
     """
 
-    problem: str = ""
+    problem: str
 
 
 def _dismiss(item: BulkActionItem) -> str:
+    if not item.proposal:  # Releases up to 2.1 did not store what the user saw.
+        return BEFORE_UPGRADE
     action = item.action
     job = ExportJob.objects.get(id=item.job_id)  # `item.job` is as old as the batch.
     if summarize_problem(load_history(job)) != DismissalProposal.model_validate(item.proposal).problem:

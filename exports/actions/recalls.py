@@ -7,17 +7,20 @@ from django.db.models.functions import Now
 from exports.actor_names import ActorKind
 from exports.models import CancellationRequest, Recall, RecallState
 from exports.models.decisions import MAX_RECALL_DELAY
+from exports.states import Status
 
 
 def open_recall(request: CancellationRequest, *, is_mistake_report: bool, is_by_filter: bool) -> None:
     """Open a recall for a request with the outcome `TooLate`.
 
-    An old export gets one only if a user has picked it. A client or a filter can sweep up years of good deliveries.
+    An old export gets one only if a user has picked it, or has cancelled it while its outcome is unknown. A client or
+    a filter can sweep up years of good deliveries.
     """
     is_from_console = ActorKind.USER.matches(request.requested_by)
     sent_at = request.found_delivery_authorized_at
     is_recent = sent_at is not None and request.recorded_at - sent_at <= MAX_RECALL_DELAY
-    if is_recent or (is_from_console and not is_by_filter):
+    is_meant = not is_by_filter or request.found_status == Status.OUTCOME_UNKNOWN
+    if is_recent or (is_from_console and is_meant):
         Recall.objects.create(
             job_id=request.job_id,
             request_id=request.id,

@@ -5,10 +5,11 @@ from datetime import datetime
 from enum import Enum, auto
 from uuid import UUID
 
-from django.db.models import Case, Exists, Min, OuterRef, Subquery, When
+from django.db.models import Case, Exists, Min, OuterRef, Q, Subquery, When
 
+from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
-from exports.models import DeltaFile, DeltaRow, Destination, DestinationContract, ExportAttemptEvent, ExportJob
+from exports.models import DeltaFile, DeltaRow, Destination, DestinationContract, ExportAttemptEvent, ExportJob, Hold
 from exports.states import EventKind, Status
 
 
@@ -42,7 +43,9 @@ def choose_list_repair(job: ExportJob) -> ListRepair:
 
 def find_next_run(partner: Destination) -> datetime | None:
     """Return when a partner's next file can be built without anyone's click. The time is past if an export waits."""
-    if not partner.is_enabled:
+    applies = Q(destination_id=partner.id) | Q(destination_id=None, tenant_id=partner.tenant_id)
+    pauses = Hold.objects.filter(applies, cause=HoldCause.PAUSED, ended_at=None, until=None)
+    if not partner.is_enabled or pauses.exists():
         return None
     waiting = ExportJob.objects.filter(destination_id=partner.id, status__in=(Status.QUEUED, Status.RUNNING))
     times = (waiting.aggregate(at=Min("created_at"))["at"], partner.schedules.aggregate(at=Min("next_run_at"))["at"])

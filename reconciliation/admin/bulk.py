@@ -30,7 +30,6 @@ from reconciliation.admin.bulk_cards import (
 from reconciliation.admin.choices import SAVE
 from reconciliation.admin.reply_form import ReplyForm
 from reconciliation.bulk_reconciliation import (
-    BEFORE_UPGRADE,
     CHANGED,
     NOW_DISPUTED,
     SKIPPED,
@@ -204,7 +203,6 @@ def register_bulk_action() -> None:
             NOW_DISPUTED: "Recorded as failed, but the partner has it. Correct it under Needs attention",
             SKIPPED: "Skipped. No answer was saved",
             CHANGED: "Skipped because it has changed meanwhile. Review it individually",
-            BEFORE_UPGRADE: "Skipped, because an upgrade came first. Reconcile it again, with an answer that names it",
             # Only releases up to 2.0 stored this result.
             "DifferenceSaved": "The partner's file differs. The answer is saved. Review it individually",
         }

@@ -139,7 +139,8 @@ def _say_whether_control_file_follows(case: AttemptCase) -> str:
         deed = "reported this export as a mistake" if is_mistake else "tried to cancel this export"
         return f"{withheld}: {format_actor(request.requested_by)} {deed}."
     if evaluate_file(delivery, delivery.files[0]).conclusion is not Conclusion.COMPLETED:
-        return f"{withheld}: our own records do not show that the data arrived complete."
+        then = "If we see the data file there later, save this answer again."
+        return f"{withheld}: our own records do not show that the data arrived complete. {then}"
     if not find_missing_files(delivery):
         return "Our records show that the control file was delivered, so we do not send it again."
     return "We try to deliver the control file."

@@ -112,6 +112,8 @@ def _describe_export(steps: NextSteps) -> AttentionItem:
     summary = tell_story(situation).brief
     if situation.is_made_up_for:
         summary = f"{summary.rstrip('.')}. Another export has the same selection."
+    if situation.replacement_cancellation:
+        summary = f"{summary.rstrip('.')}. Its replacement was cancelled."
 
     step = steps.shortcut or StepLink("Open", export_url(job.id))
     return AttentionItem(

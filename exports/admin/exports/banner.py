@@ -70,19 +70,8 @@ CANNOT_TAKE_BACK: Final = (
 TWO_FILES: Final = (
     "They may have two files of this name. If nothing should have been sent, both must go. Otherwise, they keep one."
 )
+CONTROL_FILE_FOLLOWS: Final = "After “No need”, we may deliver a missing control file, and their system loads the data."
 NOT_ASKED: Final = "I have not asked them, and they may use it"
-REPAIRS: Final = {
-    ListRepair.REPEAT_CHANGES: ("", "puts their list right, even if they have used this one"),
-    ListRepair.REPEAT_WITHOUT_REMOVALS: (
-        "If they have used it, they must undo that themselves, because our files remove nobody.",
-        "repeats the changes that still apply",
-    ),
-    ListRepair.REPLACE_LIST: (
-        "We can no longer repeat all its removals, so also ask them to replace their list.",
-        "has everyone who belongs on their list",
-    ),
-}
-"""What else to tell a partner about a recalled file of changes, and what its next file then does."""
 REPLACEMENT_FATES: Final[dict[str, str]] = {
     Status.QUEUED: "is waiting",
     Status.RUNNING: "is being prepared",
@@ -103,6 +92,26 @@ class Story(NamedTuple):
     @property
     def brief(self) -> str:
         return self.summary or self.heading
+
+
+class RepairAdvice(NamedTuple):
+    """What else to tell a partner about a recalled file of changes, and what its next file then does."""
+
+    instruction: str
+    effect: str
+
+
+REPAIRS: Final = {
+    ListRepair.REPEAT_CHANGES: RepairAdvice("", "puts their list right, even if they have used this one"),
+    ListRepair.REPEAT_WITHOUT_REMOVALS: RepairAdvice(
+        "If they have used it, they must undo that themselves, because our files remove nobody.",
+        "repeats the changes that still apply",
+    ),
+    ListRepair.REPLACE_LIST: RepairAdvice(
+        "We can no longer repeat all its removals, so also ask them to replace their list.",
+        "has everyone who belongs on their list",
+    ),
+}
 
 
 class TodoPart(NamedTuple):
@@ -556,7 +565,7 @@ def _tell_closed_duplicate(situation: Situation, duplicate: Duplicate) -> Story:
     verb = "asked" if closure.state == DuplicateState.ASKED else "saw no need to ask"
     heading = f"{format_actor(closure.closed_by)} {verb} {situation.job.destination.name} to use only one of two files"
     record = "Our record of the first file still says “not delivered”." if situation.is_undelivered else ""
-    rest = "There is nothing more to do." if situation.is_dismissed else ""
+    rest = "There is nothing more to do." if situation.is_dismissed and situation.is_undelivered else ""
     return Story(heading, (*_describe_both_files(duplicate), record, rest), heading)
 
 
@@ -932,12 +941,13 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             return _ask_before_sending(situation)
         case Task.APPLY_REMEDY:
             return Todo(_assign(steps, situation.remedy.deed) if situation.remedy else "", buttons)
+        case Task.REPLACE if situation.replacement_cancellation:
+            step = _assign(steps, "replace it", "If it should be sent after all,")
+            return Todo(_join(_ask_to_accept(history), step), buttons)
         case Task.REPLACE if request := _ask_to_accept(history):
             return Todo(
                 _join(request, _assign(steps, "replace the export", "Then")), buttons or _offer_refusal_email(history)
             )
-        case Task.REPLACE if situation.replacement_cancellation:
-            return Todo(_assign(steps, "replace it", "If it should be sent after all,"), buttons)
         case Task.REPLACE:
             return Todo(_assign(steps, "replace it", "To send it again,"), buttons)
         case Task.RUN_AGAIN if situation.awaits_next_delta:
@@ -959,6 +969,8 @@ def _write_recall_todo(steps: NextSteps) -> Todo:
         return _write_repair_todo(steps, repair, email)
 
     sentence = _ask_to_delete(steps)
+    if job.status == Status.OUTCOME_UNKNOWN and steps.situation.history.control_file_names:
+        sentence = _join(sentence, CONTROL_FILE_FOLLOWS)
     buttons: list[Button] = [CopyButton(COPY_EMAIL, email)]
     if steps.may_cancel:
         buttons += _offer_to_close(export_url(job.id, "cancel_recall"), RecallState)
@@ -971,12 +983,11 @@ def _write_repair_todo(steps: NextSteps, repair: ListRepair, email: str) -> Todo
     """Advise on a recalled file of changes. Repeating them is right whether or not the partner has used it."""
     history = steps.situation.history
     job = history.job
-    request, effect = REPAIRS[repair]
+    advice = REPAIRS[repair]
     warning = _ask(history, format_html("not to use {}", file_tag(history)))
-    pause = "pause" if may(steps.request, "add_hold") else "to pause"
-    fix = advise(steps.request, job.tenant_id, "add_hold", f"fix what was wrong, or {pause} {job.destination.name}")
+    fix = advise(steps.request, job.tenant_id, "add_hold", f"fix what was wrong or pause {job.destination.name}")
     parts = (
-        TodoPart(warning, request, (CopyButton(COPY_EMAIL, email, Style.LINK),)),
+        TodoPart(warning, advice.instruction, (CopyButton(COPY_EMAIL, email, Style.LINK),)),
         TodoPart(
             _join(fix, _say_when_next_file_starts(job)),
             "Otherwise the next file repeats the mistake. A pause also holds back opt-outs.",
@@ -994,8 +1005,10 @@ def _write_repair_todo(steps: NextSteps, repair: ListRepair, email: str) -> Todo
         SubmitButton("I have done both", Style.PRIMARY, "state", RecallState.ASKED, url, BANNER_FORM),
         SubmitButton(NOT_ASKED, Style.LINK, "state", RecallState.NOT_NEEDED, url, BANNER_FORM),
     )
-    sentence = f"After you click below, and once it is fixed, the next file {effect}."
-    return Todo(f"{sentence} Click even if nothing needed fixing.", (*buttons, *suggestion), parts)
+    sentence = f"After you click “I have done both”, and once it is fixed, the next file {advice.effect}."
+    return Todo(
+        f"{sentence} If you have asked them, click it even if nothing needed fixing.", (*buttons, *suggestion), parts
+    )
 
 
 def _say_when_next_file_starts(job: ExportJob) -> str:

@@ -16,6 +16,7 @@ from django.urls import reverse
 
 from exports.actions.bulk_action import (
     ALREADY_REPLACED,
+    BEFORE_UPGRADE,
     BUSY,
     CANCELLED_TOO_LATE,
     DISMISSED,
@@ -114,6 +115,7 @@ RESULTS: dict[str, str] = {
     NAME_TAKEN: "Skipped, because its last replacement found a file of its name. Review it individually",
     MAY_HAVE_ARRIVED: "Skipped, because it may have arrived. Its own page says what to do",
     NOT_TICKED: "Skipped, because you did not tick it",
+    BEFORE_UPGRADE: "Skipped, because an upgrade came first. Start again under Needs attention",
     RECORDS_CHANGED: "Skipped, because its records have changed since you confirmed. Review it individually",
 }
 SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)

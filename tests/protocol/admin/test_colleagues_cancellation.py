@@ -55,6 +55,7 @@ def test_banner_and_replace_say_who_cancelled_the_replacement(
 
     for url in (export_url(original.id), export_url(original.id, "replace"), export_url(replacement.id, "replace")):
         assert CANCELLED in read_banner(approver.get(url))
+    assert "Its replacement was cancelled." in text_of(approver.get("/admin/attention/"))
 
 
 def test_replace_that_was_opened_before_the_cancellation_is_stale(
@@ -154,6 +155,18 @@ def test_control_file_is_not_delivered_once_the_partner_was_asked_to_delete_the_
 
     office.report_mistake(job)
     office.close_recall(job, "Asked")
+
+    assert office.poll() == []
+
+
+def test_cancellation_by_filter_after_a_weekend_stops_the_control_file(office: Office) -> None:
+    job = office.send_data_file()
+    transitions.backdate_authorization(job, 3 * 86_400)
+    planned = office.operator.post(f"{EXPORTS}many/?kind=cancel&matching=yes", {"status": Status.OUTCOME_UNKNOWN})
+    submit_form(office.operator, planned["Location"])
+    run_bulk_actions()
+
+    office.report_missing_control_file(job)
 
     assert office.poll() == []
 

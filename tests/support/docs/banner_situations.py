@@ -520,6 +520,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It was reported as a mistake": [delivered, report_mistake],
         "They were asked to delete it": [delivered, report_mistake, ask_to_delete],
         "An unknown outcome was a mistake": [unknown, report_mistake],
+        "That mistake has a control file": [partial(start_under, terms=CONTROL_FILE, unknown=True), report_mistake],
         "It was cancelled too late, and marked as not delivered without asking": [
             unknown,
             cancel,
@@ -541,6 +542,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
     "Files of changes": {
         "A file of changes was a mistake": [deliver_removal, report_mistake],
         "Its partner has a schedule": [deliver_removal, report_mistake, add_schedule],
+        "That partner is paused": [deliver_removal, report_mistake, add_schedule, pause],
         "The next file is waiting already": [deliver_removal, report_mistake, queue_another],
         "A file of changes was cancelled too late": [deliver_removal, cancel],
         "That mistake may have arrived": [partial(send_only_changes, unknown=True), add_removal, report_mistake],
