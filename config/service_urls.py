@@ -1,4 +1,4 @@
-"""Parsers that turn the URLs of external services into settings.
+"""Parsers that turn the URLs of external services, and the sender of email, into settings.
 
 Each raises ValueError for an invalid URL, with a message that never contains any part of the password. A reserved
 character in a password moves parts of it into the host, the port or the path. Such a URL must be rejected here, because
@@ -135,13 +135,14 @@ def mail_options(url: str) -> dict[str, Any]:
 
 def parse_sender(sender: str) -> str:
     """Return `address` or `name <address>` as a "From" header needs it, with the name quoted or encoded."""
-    name, address = "", sender.strip()
-    if match := re.fullmatch(r'(".*"|[^<>\r\n]*?) *<(.*)>', address):
-        name, address = match.groups()
     try:
         header = SMTP.header_factory("From", sender)
         if sender.isascii() and sender.isprintable() and len(header.addresses) == 1 and not header.defects:
             return sender  # It may have a comment, as in "exports@example.org (Harbour Trust)".
+
+        name, address = "", sender.strip()
+        if match := re.fullmatch(r'(".*"|[^<>\r\n]*?) *<(.*)>', address):
+            name, address = match.groups()
         mailbox = Address(unquote_name(name), addr_spec=address)
         ascii_mailbox = Address(username=mailbox.username, domain=mailbox.domain.encode("idna").decode())
         return formataddr((mailbox.display_name, ascii_mailbox.addr_spec))

@@ -120,7 +120,7 @@ class PartnerReply:
     Attributes:
         ticks: `RECEIVED` or `MISSING`, by export ID.
         received: The lines that were pasted as received, by name.
-        denied: The names that were pasted as never received.
+        never_received: The names that were pasted as never received.
         shared_names: The result of `find_shared_names()`.
     """
 
@@ -129,7 +129,7 @@ class PartnerReply:
     entered_at: datetime = field(default_factory=timezone.now)
     ticks: Mapping[UUID, ArrivalAnswer] = field(default_factory=dict)
     received: Mapping[str, Sequence[PastedFile]] = field(default_factory=dict)
-    denied: Collection[str] = frozenset()
+    never_received: Collection[str] = frozenset()
     shared_names: Collection[str] = frozenset()
 
     def says_received(self, case: AttemptCase) -> bool:
@@ -137,7 +137,7 @@ class PartnerReply:
         return is_pasted or self.ticks.get(case.job.id) is ArrivalAnswer.RECEIVED
 
     def says_never_received(self, case: AttemptCase) -> bool:
-        is_pasted = any(name in self.denied for name in _list_data_names(case))
+        is_pasted = any(name in self.never_received for name in _list_data_names(case))
         return is_pasted or self.ticks.get(case.job.id) is ArrivalAnswer.MISSING
 
     def propose(self, case: AttemptCase) -> Proposal:
@@ -171,7 +171,7 @@ class PartnerReply:
 
         statement = self._build_statement(
             received=True,
-            lacks_control_files=any(name in self.denied for name in case.history.control_file_names),
+            lacks_control_files=any(name in self.never_received for name in case.history.control_file_names),
             name=case.sent.name,
             size=next(iter(sizes), None),
             sha256=next(iter(hashes), None),
@@ -234,7 +234,7 @@ class PartnerReply:
         # An old email about the original would otherwise deny its replacement.
         if case.job.id not in self.ticks and case.sent.name in self.shared_names:
             return replace(blank, category=Category.NEEDS_TICK)
-        if any(name.casefold() in self._received_names for name in list_names(case)):
+        if any(name.casefold() in self._received_text for name in list_names(case)):
             return _leave(blank, "They received a file of a similar name. It may be this one, or its control file.")
         saved = find_current_statement(case.evidence)
         if saved and saved.received:  # This reply may be the older one, so it must not take that answer back.
@@ -250,7 +250,7 @@ class PartnerReply:
         return replace(denial, category=Category.DENIED)
 
     @cached_property
-    def _received_names(self) -> str:
+    def _received_text(self) -> str:
         """One text in which to find a file that their system has renamed, such as "a.csv" to "20261230_A.CSV"."""
         return "\n".join(self.received).casefold()
 

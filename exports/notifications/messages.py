@@ -50,10 +50,12 @@ def summarize_topics(topics: Sequence[Topic], reader: Reader | None) -> list[Sum
         names = _list_names(topic, free_names)
         free_names -= len(names)
         explanation = " ".join(f"{_explain(topic, reader)} {_advise(topic, reader)}".split())
-        url, export_url = _build_url(topic, _choose_page(topic)), ""
+        url = _build_url(topic, _choose_page(topic))
+        export_url = ""
         if _may_be_first_of_many(topic):
             explanation += " There may be more by now, so start at “Needs attention”."
-            url, export_url = _build_url(topic, ATTENTION_PAGE), url
+            export_url = url
+            url = _build_url(topic, ATTENTION_PAGE)
         summaries.append(Summary(_write_headline(topic), explanation, url, names, export_url))
     return summaries
 

@@ -44,8 +44,9 @@ class Topic:
     @property
     def record_id(self) -> UUID | None:
         """The export, contract version, import or schedule that all its events are about, if there is one."""
-        first, *others = {_get_record_id(event) for event in self.events}
-        return self.proposal_id or (None if others else first)
+        ids = {_get_record_id(event) for event in self.events}
+        only_id = ids.pop() if len(ids) == 1 else None
+        return self.proposal_id or only_id
 
     def is_task_of(self, reader: Reader) -> bool:
         return reader.has_any(self.permissions) and not self.is_settled and reader.actor not in self.authors
@@ -87,13 +88,14 @@ def list_topics(events: Sequence[FeedEvent]) -> list[Topic]:
 def _group(kind: FeedKind, events: Sequence[FeedEvent]) -> dict[_TopicKey, list[FeedEvent]]:
     record_ids = {record_id for event in events if (record_id := _get_record_id(event))}
     settled = _find_settled(kind, events[0].tenant_id, record_ids) if record_ids else set()
-    import_duties = _find_import_duties(record_ids) if kind.subject == "import" else None
+    is_import = kind.subject == "import"
+    import_duties = _find_import_duties(record_ids) if is_import else {}
 
     groups = defaultdict(list)
     for event in events:
         key = _TopicKey(
             destination_id=event.destination_id,
-            permissions=kind.duty.permissions if import_duties is None else import_duties.get(event.subject_id, ()),
+            permissions=import_duties.get(event.subject_id, ()) if is_import else kind.duty.permissions,
             is_settled=_get_record_id(event) in settled,
             is_second_copy=kind is FeedKind.FAILED and event.detail == FailureReason.ORIGINAL_DELIVERED,
             subject_id=event.subject_id if kind is FeedKind.SOURCE_STALLED or kind.subject == "schedule" else None,

@@ -81,9 +81,7 @@ class AnswerPage(ExportAction):
         return TITLES.get(self.record.status, "Did {} arrive?").format(self.subject)
 
     def get_banner(self) -> Banner | None:
-        unfilled = AnswerForm(
-            None, case=self.case, actor=self.actor, who_decides=self.who_decides, may_decide=self.may_decide
-        )
+        unfilled = AnswerForm(**self.get_form_kwargs() | {"data": None})
         does_yes_decide = unfilled.choices[ArrivalAnswer.RECEIVED].outcome is Status.COMPLETED
         is_original = self.record.replaces_job_id is None
         return write_replacement_warning(self.steps, does_yes_stop_it=does_yes_decide and is_original)
@@ -93,13 +91,9 @@ class AnswerPage(ExportAction):
             "data": posted_data(self.request),
             "case": self.case,
             "actor": self.actor,
-            "who_decides": self.who_decides,
+            "who_decides": say_who_decides(self.request, self.record.tenant_id, "it"),
             "may_decide": self.may_decide,
         }
-
-    @cached_property
-    def who_decides(self) -> str:
-        return say_who_decides(self.request, self.record.tenant_id, "it")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         history = self.history

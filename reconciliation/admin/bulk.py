@@ -107,11 +107,11 @@ def _ask_for_reply(request: HttpRequest, page: BulkView) -> HttpResponse:
     )
 
 
-def _find_obstacle(unknown: Sequence[History]) -> Notice | None:
-    if not unknown:
+def _find_obstacle(asked: Sequence[History]) -> Notice | None:
+    if not asked:
         return Notice("grey", "None of these exports has an unknown outcome, so there is nothing to reconcile.")
-    if unknown[0].job.destination.traits.stores_files:
-        rows = [describe_file(history, page="reconcile") for history in unknown[:MAX_ROWS]]
+    if asked[0].job.destination.traits.stores_files:
+        rows = [describe_file(history, page="reconcile") for history in asked[:MAX_ROWS]]
         sentence = "A download has no partner's log. Open each one, and ask the person for whom it was prepared."
         return Notice("grey", sentence, links=tuple((row.name, row.url) for row in rows))
     return None

@@ -18,7 +18,7 @@ from exports.queries.attention import find_undecided_exports
 from exports.queries.evidence_text import name_outcome
 from exports.queries.history import History
 from exports.states import UNFINISHED, Status
-from reconciliation.admin.choices import say_who_decides
+from reconciliation.admin.choices import say_who_decides, warn_of_early_check
 from reconciliation.bulk_reconciliation import NOW_DISPUTED, SKIPPED, STILL_UNKNOWN
 from reconciliation.proposals import OUTCOMES, Category, Proposal
 
@@ -189,13 +189,9 @@ def _advise(card: FileCard, category: Category, histories: Sequence[History]) ->
 def _warn_of_denial(request: HttpRequest, card: FileCard, exports: Sequence[ProposedExport]) -> FileCard:
     latest = exports[-1].history.job  # They are in the order of sending.
     them, last = ("it", "it") if card.total == 1 else ("them", "the last of these")
-    step = (
-        f"Go on only if they checked their log after we sent {last}, {partner_message.describe_sending_time(latest)}. "
-        "Otherwise people could be contacted twice, or after they have opted out."
-    )
     may_be_replaced = any(export.proposal.may_be_replaced for export in exports)
     explanation = say_who_decides(request, latest.tenant_id, them) if may_be_replaced else ""
-    return replace(card, explanation=explanation, step=step)
+    return replace(card, explanation=explanation, step=warn_of_early_check(latest, last))
 
 
 def _advise_on_decided(

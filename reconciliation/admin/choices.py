@@ -12,6 +12,7 @@ from exports.admin.exports.partner_message import describe_sending_time
 from exports.delivery.control_files import are_control_files_missing
 from exports.delivery.proof_rules import UNPROVEN, Conclusion, evaluate_file, find_missing_files
 from exports.delivery.statements import find_current_statement
+from exports.models import ExportJob
 from exports.queries.delivery_case import find_standing_cancellations
 from exports.queries.evidence_text import format_actor, name_outcome
 from exports.states import UNFINISHED, Status
@@ -33,6 +34,8 @@ DOWNLOAD_LABELS: Final[dict[str, str]] = {
 }
 BUTTONS: Final = {Status.COMPLETED: "Mark as delivered", Status.FAILED: "Mark as not delivered"}
 SAVE: Final = "Save the answer"
+RISK: Final = "people could be contacted twice, or after they have opted out"
+"""A file that is recorded as not delivered can be replaced, and may get no privacy notices."""
 
 
 class Choice(NamedTuple):
@@ -69,6 +72,12 @@ def say_who_decides(request: HttpRequest, tenant_id: UUID, files: str) -> str:
     else:
         next_step = advise(request, tenant_id, "replace_exportjob", f"send {files} again")
     return f"Nothing is sent again by itself. {next_step}"
+
+
+def warn_of_early_check(job: ExportJob, file: str) -> str:
+    """Name the time before which a denial says nothing. `file` stands for the file of `job`, as in "it"."""
+    when = describe_sending_time(job)
+    return f"Go on only if they checked their log after we sent {file}, {when}. Otherwise {RISK}."
 
 
 def describe_choice(answer: str, case: AttemptCase, who_decides: str, *, may_decide: bool) -> Choice:
@@ -116,13 +125,10 @@ def _list_consequences_of_failure(answer: str, case: AttemptCase, who_decides: s
     elif case.history.replacement is None:
         yield "We will not resend this file."
 
-    # A file that is recorded as not delivered may get no privacy notices.
-    risk = "people could be contacted twice, or after they have opted out."
     if answer == ArrivalAnswer.MISSING and not case.job.destination.traits.stores_files:
-        yield f"Go on only if they checked their log after we sent it, {describe_sending_time(case.job)}."
-        yield f"Otherwise {risk}"
+        yield warn_of_early_check(case.job, "it")
     else:
-        yield f"If it did arrive, {risk}"
+        yield f"If it did arrive, {RISK}."
 
 
 def _say_whether_control_file_follows(case: AttemptCase) -> str:

@@ -103,13 +103,15 @@ class ReplyForm(ActionForm):
             entered_by=self.action.requested_by,
             ticks={job_id: ArrivalAnswer(tick) for job_id, tick in ticks.items() if tick},
             received=dict(received),
-            denied={file.name for file in values["never_received"]},
+            never_received={file.name for file in values["never_received"]},
             shared_names=find_shared_names([history.job for history in self.asked]),
         )
 
     def describe_other_names(self) -> str:
         """Say which pasted names count for no export. Return an empty string if there are none."""
-        others = (self.reply.received.keys() - self._names_at_risk).union(self.reply.denied) - self._chosen_names
+        others = (self.reply.received.keys() - self._names_at_risk).union(
+            self.reply.never_received
+        ) - self._chosen_names
         return f"Not among these files, so nothing is recorded about: {_quote_names(others)}." if others else ""
 
     @cached_property
@@ -136,7 +138,7 @@ class ReplyForm(ActionForm):
         if self.errors:
             return
         reply = self.reply
-        conflicts = reply.received.keys() & reply.denied
+        conflicts = reply.received.keys() & reply.never_received
         for case in self.cases:
             if reply.says_received(case) and reply.says_never_received(case):
                 conflicts.add(case.sent.name)

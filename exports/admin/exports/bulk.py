@@ -216,7 +216,7 @@ class BulkView(BulkPage):
             raise PermissionDenied  # The user has lost access to some of the exports.
 
         if action.confirmed_at:
-            if request.POST.keys() - {"csrfmiddlewaretoken"}:  # The button to retry sends nothing else.
+            if "retry" not in request.POST:
                 messages.warning(request, "This was already confirmed, so the form changed nothing more.")
             retry_busy(action)
             return HttpResponseRedirect(bulk_url(action.id))

@@ -263,7 +263,8 @@
     document.addEventListener("click", async ({ target }) => {
         if (target.matches("[data-print]")) print();
         if (target.matches("[data-tick-all]")) {
-            for (const radio of target.form.querySelectorAll(`[type="radio"][value="${target.dataset.tickAll}"]`)) radio.checked = true;
+            const radios = target.form.querySelectorAll(`[type="radio"][value="${target.dataset.tickAll}"]`);
+            for (const radio of radios) radio.checked = true;
         }
         if (!target.matches("[data-copy]")) return;
         try {

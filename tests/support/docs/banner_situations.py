@@ -223,6 +223,11 @@ def add_schedule(job: ExportJob) -> ExportJob:
     return job
 
 
+def pause(job: ExportJob) -> ExportJob:
+    HoldFactory.create(destination=job.destination, cause=HoldCause.PAUSED)
+    return job
+
+
 def close_duplicate(job: ExportJob, state: DuplicateState = DuplicateState.ASKED) -> ExportJob:
     DuplicateClosureFactory.create(job=its_replacement(job), state=state)
     return job

@@ -118,7 +118,7 @@ def _describe_replies(case: AttemptCase) -> Iterator[str]:
         "ticked as received": enter(ticks={case.job.id: ArrivalAnswer.RECEIVED}),
         "pasted as received": enter(received={name: [PastedFile(name)]}),
         "ticked as never received": enter(ticks={case.job.id: ArrivalAnswer.MISSING}),
-        "pasted as never received": enter(denied={name}),
+        "pasted as never received": enter(never_received={name}),
     }
     for words, reply in replies.items():
         proposal = reply.propose(case)
