@@ -81,7 +81,9 @@ class AnswerPage(ExportAction):
         return TITLES.get(self.record.status, "Did {} arrive?").format(self.subject)
 
     def get_banner(self) -> Banner | None:
-        unfilled = AnswerForm(**self.get_form_kwargs() | {"data": None})
+        arguments = self.get_form_kwargs()
+        arguments["data"] = None
+        unfilled = AnswerForm(**arguments)
         does_yes_decide = unfilled.choices[ArrivalAnswer.RECEIVED].outcome is Status.COMPLETED
         is_original = self.record.replaces_job_id is None
         return write_replacement_warning(self.steps, does_yes_stop_it=does_yes_decide and is_original)

@@ -969,11 +969,11 @@ def _write_recall_todo(steps: NextSteps) -> Todo:
         return _write_repair_todo(steps, repair, email)
 
     sentence = _ask_to_delete(steps)
-    if job.status == Status.OUTCOME_UNKNOWN and steps.situation.history.control_file_names:
-        sentence = _join(sentence, CONTROL_FILE_FOLLOWS)
     buttons: list[Button] = [CopyButton(COPY_EMAIL, email)]
     if steps.may_cancel:
         buttons += _offer_to_close(export_url(job.id, "cancel_recall"), RecallState)
+        if job.status == Status.OUTCOME_UNKNOWN and steps.situation.history.control_file_names:
+            sentence = _join(sentence, CONTROL_FILE_FOLLOWS)
     elif names := name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions):
         sentence = _join(sentence, f"Tell {names} when you have.")
     return Todo(sentence, (*buttons, *_suggest(steps.suggested, Style.LINK)))
