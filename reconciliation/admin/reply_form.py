@@ -48,7 +48,10 @@ class ReplyForm(ActionForm):
 
     The form is never stale, because each answer names its file. A row that was shown still counts after a colleague
     has decided its export, so that a yes can dispute that decision.
-    `cases` are in the order of sending.
+
+    Attributes:
+        cases: In the order of sending.
+        asked: The exports that the form asks about. The first `MAX_ROWS` are in `rows`, by export ID.
     """
 
     received = _paste_box(RECEIVED)
@@ -109,9 +112,8 @@ class ReplyForm(ActionForm):
 
     def describe_other_names(self) -> str:
         """Say which pasted names count for no export. Return an empty string if there are none."""
-        others = (self.reply.received.keys() - self._names_at_risk).union(
-            self.reply.never_received
-        ) - self._chosen_names
+        received = self.reply.received.keys() - self._names_at_risk  # Those are added to the action.
+        others = received.union(self.reply.never_received) - self._chosen_names
         return f"Not among these files, so nothing is recorded about: {_quote_names(others)}." if others else ""
 
     @cached_property
