@@ -12,7 +12,6 @@ import pytest
 import requests
 from django.contrib.auth.hashers import PBKDF2PasswordHasher, make_password
 from django.contrib.auth.models import User
-from django.db import transaction
 
 from config.dev.demo.receivers import MailServer
 from config.dev.partner import PartnerAccount
@@ -39,7 +38,12 @@ pytestmark = [
 
 
 @pytest.fixture
-def mail(tenant: Tenant, stack: Stack, spool: Path) -> Iterator[MailServer]:
+def processes() -> str:
+    return "web worker maintenance dispatcher beat"
+
+
+@pytest.fixture
+def mail(tenant: Tenant, stack: Stack, spool: Path, processes: str) -> Iterator[MailServer]:
     """Create the team, and serve it."""
     for name, role in TEAM.items():
         UserFactory.create(tenants=[tenant], role=role, username=name, email=f"{name}@example.org")
@@ -54,7 +58,7 @@ def mail(tenant: Tenant, stack: Stack, spool: Path) -> Iterator[MailServer]:
         variables = {"MAIL_URL": server.url, "WEB_BIND": f"127.0.0.1:{port}", "PUBLIC_URL": address}
         environment = worker_environment(stack.broker.url(), spool) | variables
         defaults = {name: value for name, value in environment.items() if name not in TIMINGS}
-        command = [sys.executable, "manage.py", "serve", "web", "worker", "maintenance", "dispatcher", "beat"]
+        command = [sys.executable, "manage.py", "serve", *processes.split()]
         with run_service(command, defaults, spool.parent / "serve.log") as service:
             wait_for(service, lambda: is_serving(address) and Subscription.objects.exists())
             yield server
@@ -116,11 +120,11 @@ def test_unknown_outcome_is_reconciled_and_replaced(mail: MailServer, tenant: Te
     assert count_mails(mail).keys() <= {"rosa", "rudi", "ruth", "olga", "alice"}
 
 
+@pytest.mark.parametrize("processes", ["web maintenance dispatcher beat"])  # A worker would race with the factory.
 def test_first_email_leads_to_the_form_for_twenty_unknown_outcomes(mail: MailServer, tenant: Tenant) -> None:
     partner = DestinationFactory.create(tenant=tenant, approved=True, name="Minster Print")
     for count in (1, 19):
-        with transaction.atomic():  # The running worker must not see them while they are queued.
-            ExportFactory.create_batch(count, destination=partner, publish_timed_out=True)
+        ExportFactory.create_batch(count, destination=partner, publish_timed_out=True)
         assert "1 export to Minster Print" in read_first_email(mail, "rosa")
 
     with requests.Session() as session:

@@ -47,8 +47,8 @@ def test_user_can_subscribe_to_notifications_and_unsubscribe(
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_user_can_reconcile_exports_from_an_uploaded_list(
-    open_tab: Callable[..., BrowserTab], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
+def test_user_can_reconcile_exports_by_tick_and_by_pasted_name(
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     jobs = [ExportFactory.create(destination=destination, unknown=True) for _ in range(3)]
@@ -56,15 +56,13 @@ def test_user_can_reconcile_exports_from_an_uploaded_list(
     page = rita.open("/admin/exports/exportjob/?status=OutcomeUnknown")
     page.get_by_label(f"Select {jobs[0].id}").check()
     page.get_by_role("button", name="Reconcile").last.click()
-    page.get_by_label("They sent a list of files").check()
-    lines = ["name,size", *(f"{job.expected_file_name},{job.expected_file_bytes}" for job in jobs[:2])]
-    (tmp_path / "list.csv").write_text("\n".join(lines))
-    page.get_by_label("Or choose a file").set_input_files(tmp_path / "list.csv")
-    page.get_by_label("Their folder, or they did not say").check()
+    page.get_by_role("radio", name="Received", exact=True).first.check()
+    page.get_by_text("Paste the names").click()
+    page.get_by_role("textbox", name="Received", exact=True).fill(str(jobs[1].expected_file_name))
     page.get_by_label("Who told you?").fill("Pia by email")
     rita.check_accessibility("bulk-reconciliation")
     page.get_by_role("button", name="Preview").click()
-    page.get_by_text("Not on their list: this one stays unknown").wait_for()
+    page.get_by_text("They didn't say: this one stays unknown").wait_for()
     rita.check_accessibility("bulk-reconciliation-proved")
     page.get_by_role("button", name="Mark 2 as delivered").click()
     page.get_by_text("3 of 3 exports remaining.").wait_for()

@@ -92,7 +92,7 @@ def read_bulk_pages(web_client: RoleClient, job: ExportJob, kind: str) -> dict[s
     url = web_client.post(f"{EXPORTS}many/?kind={kind}", {"job": job.id})["Location"]
     pages = {f"{kind}: plan": web_client.get(url)}
     if kind == "reconcile":
-        reply = {"never_received": job.expected_file_name, "evidence_ref": "Pia by phone"}
+        reply = {"never_received": job.expected_file_name or "", "evidence_ref": "Pia by phone"}
         pages[f"{kind}: preview"] = web_client.post(url, reply, follow=True)
     web_client.post(url, fields_of(web_client.get(url)) | REPLACEMENT_ANSWERS)
     run_bulk_actions()
