@@ -299,7 +299,7 @@ def test_bulk_reconciliation_records_only_the_preview_that_was_shown(
     url = plan_bulk_action(staff, "reconcile", listed, unlisted)
     preview(staff, url, received=list_names(listed))
     old_tab = fields_of(staff.get(url))
-    preview(staff, url, **tick("missing", listed, unlisted))
+    preview(staff, url, received="", **tick("missing", listed, unlisted))
 
     assert_refused(staff, url, old_tab)
 
