@@ -14,7 +14,7 @@ from django.urls import reverse
 
 from exports.access import TenantScope, actor_name, find_possible_aliases
 from exports.admin.base import navigation
-from exports.admin.base.access import TENANT_FIELD, may, per_request, selected_scope
+from exports.admin.base.access import get_tenant_choice, may, per_request, selected_scope
 from exports.admin.base.formats import format_count
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.contacts.imports import list_import_problems
@@ -164,7 +164,7 @@ def refresh_item_count(request: HttpRequest) -> str:
     """
     count = count_items(request)
     text = format_count(count, MAX_UNDECIDED) if count else ""
-    cache.set(_get_cache_key(request), text, COUNT_CACHE_SECONDS)
+    cache.set(_get_cache_key(request), {get_tenant_choice(request): text}, COUNT_CACHE_SECONDS)
     return text
 
 
@@ -174,8 +174,8 @@ def get_cached_item_count(request: HttpRequest) -> str | None:
     Counting the items takes longer than rendering a typical page. If the count is not cached, most pages
     are therefore rendered without it. The browser then fetches the count from `CountView`.
     """
-    text: str | None = cache.get(_get_cache_key(request))
-    return text
+    text_by_choice: dict[str, str] = cache.get(_get_cache_key(request), {})
+    return text_by_choice.get(get_tenant_choice(request))
 
 
 class CountView(Page[Any]):
@@ -191,7 +191,8 @@ def invalidate_item_count(request: HttpRequest) -> None:
 
 
 def _get_cache_key(request: HttpRequest) -> str:
-    return f"attention:{request.user.pk}:{request.session.get(TENANT_FIELD, '')}"
+    """Return one key for all choices of tenant, because an action in one tab can change the count in another."""
+    return f"attention:{request.user.pk}"
 
 
 @per_request

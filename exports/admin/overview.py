@@ -24,10 +24,10 @@ from exports.admin.base.access import (
     TenantRequiredError,
     current_tenant,
     current_user,
+    get_tenant_choice,
     has_many_tenants,
     may,
     selected_scope,
-    selected_tenant,
 )
 from exports.admin.base.colleagues import OWNER, advise, has_two_persons, name_colleagues
 from exports.admin.base.stale_forms import StaleGuard
@@ -96,8 +96,7 @@ class SwitchTenantView(Page[Any]):
     http_method_names = ["post"]
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        tenant = selected_tenant(request)
-        request.session[TENANT_FIELD] = str(tenant.id) if tenant else ""
+        request.session[TENANT_FIELD] = get_tenant_choice(request)
         url = request.GET.get("next", "")
         if not is_local_url(url):
             url = self.get_back_url()

@@ -12,7 +12,7 @@ from django.forms.formsets import BaseFormSet
 from django.template.loader import render_to_string
 from django.utils.html import format_html
 
-from exports.admin.base.access import TENANT_FIELD, has_many_tenants, may, selected_tenant
+from exports.admin.base.access import TENANT_FIELD, get_tenant_choice, has_many_tenants, may
 from exports.admin.base.formats import clock_tag, counted, moment_tag, render_component, time_tag
 from exports.admin.base.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.conditions import GroupingFormSet
@@ -238,10 +238,10 @@ def tenant_name(context: template.RequestContext, tenant: object) -> str:
     return format_html('<span class="tenant">{}</span>', tenant)
 
 
-@register.inclusion_tag("components/tenant_input.html", takes_context=True)
-def tenant_input(context: template.RequestContext) -> dict[str, Any]:
-    """Render a hidden input that holds the selected tenant.
+@register.simple_tag(takes_context=True)
+def tenant_input(context: template.RequestContext) -> str:
+    """Render a hidden input that holds the sidebar's choice: one tenant, or all.
 
     The form then keeps its tenant even if the user switches tenants in another browser tab.
     """
-    return {"name": TENANT_FIELD, "tenant": selected_tenant(context.request)}
+    return format_html('<input type="hidden" name="{}" value="{}">', TENANT_FIELD, get_tenant_choice(context.request))

@@ -20,6 +20,12 @@ from exports.models import AuditEntry, Tenant
 
 TENANT_FIELD = "_tenant"
 """The name under which the selected tenant's ID is stored in the session, submitted in forms and given in links."""
+TENANT_HEADER = "X-Tenant"
+"""Carries a page's choice of tenant in its background requests."""
+PAGE_TENANT_PARAMETER = "_page_tenant"
+"""Carries that choice in the address of a download. Unlike `TENANT_FIELD` in a link, it does not change the session."""
+ALL_TENANTS = "all"
+"""The choice "All organizations". It is not empty, because a proxy may drop an empty header."""
 
 PREVIEW_AUDIT_INTERVAL = timedelta(minutes=10)
 
@@ -86,25 +92,37 @@ def has_many_tenants(request: HttpRequest) -> bool:
 def selected_tenant(request: HttpRequest) -> Tenant | None:
     """Return the selected tenant, or None if all tenants are selected.
 
-    A tenant in the posted form takes precedence over the tenant in the session.
+    A page sends its own choice with its forms, refreshes and downloads. That takes precedence over the session, which
+    another tab may have changed since.
 
     Raises:
-        Http404: The user may not access the tenant in the posted form.
+        Http404: The user may not access the tenant that the page has sent.
     """
     tenants = {str(tenant.id): tenant for tenant in available_tenants(request)}
-    posted = request.POST.get(TENANT_FIELD)
-    if posted is None:
-        return tenants.get(request.session.get(TENANT_FIELD, ""))
-    # An empty value selects all tenants.
-    if posted and posted not in tenants:
+    choice = _read_page_choice(request)
+    if choice is None:
+        return tenants.get(request.session.get(TENANT_FIELD, ALL_TENANTS))
+    if choice != ALL_TENANTS and choice not in tenants:
         raise Http404
-    return tenants.get(posted)
+    return tenants.get(choice)
+
+
+def _read_page_choice(request: HttpRequest) -> str | None:
+    if TENANT_FIELD in request.POST:
+        return request.POST.get(TENANT_FIELD) or ALL_TENANTS
+    return request.headers.get(TENANT_HEADER) or request.GET.get(PAGE_TENANT_PARAMETER)
+
+
+def get_tenant_choice(request: HttpRequest) -> str:
+    """Return the ID of `selected_tenant()`, or `ALL_TENANTS`."""
+    tenant = selected_tenant(request)
+    return str(tenant.id) if tenant else ALL_TENANTS
 
 
 def follow_tenant_link(request: HttpRequest) -> HttpResponseRedirect | None:
     """Select the tenant that a link names, and redirect to the same page without it. Return None if it names none.
 
-    A tenant that the user may not access is ignored.
+    A list's filter form makes such a link too. A tenant that the user may not access is ignored.
     """
     name = TENANT_FIELD
     if "tenant" in request.GET and request.path == reverse("admin:attention"):
@@ -112,9 +130,9 @@ def follow_tenant_link(request: HttpRequest) -> HttpResponseRedirect | None:
     if request.method != "GET" or name not in request.GET:
         return None
 
-    tenant_id = request.GET[name]
-    if has_many_tenants(request) and tenant_id in {str(tenant.id) for tenant in available_tenants(request)}:
-        request.session[TENANT_FIELD] = tenant_id
+    choices = {ALL_TENANTS, *(str(tenant.id) for tenant in available_tenants(request))}
+    if has_many_tenants(request) and request.GET[name] in choices:
+        request.session[TENANT_FIELD] = request.GET[name]
 
     query = request.GET.copy()
     del query[name]

@@ -7,7 +7,7 @@ from typing import Any, Final
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.admin.base.access import available_tenants, has_many_tenants, may, selected_tenant
+from exports.admin.base.access import available_tenants, get_tenant_choice, has_many_tenants, may, selected_tenant
 
 
 @dataclass(frozen=True)
@@ -72,6 +72,7 @@ def build_sidebar(request: HttpRequest) -> dict[str, Any]:
         "section_url": current.url if current else reverse("admin:index"),
         "tenants": available_tenants(request),
         "tenant": selected_tenant(request),
+        "tenant_choice": get_tenant_choice(request),
         "has_many_tenants": has_many_tenants(request),
         "shows_many_tenants": selected_tenant(request) is None and has_many_tenants(request),
     }

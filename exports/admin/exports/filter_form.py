@@ -13,7 +13,7 @@ from django.http import HttpRequest, QueryDict
 from django.utils import timezone
 
 from exports.access import TenantScope
-from exports.admin.base.access import selected_scope, tenant_scope
+from exports.admin.base.access import PAGE_TENANT_PARAMETER, TENANT_FIELD, selected_scope, tenant_scope
 from exports.admin.base.forms import MAX_CHOICES, DateRangeForm
 from exports.admin.base.lists import CURSOR_VAR
 from exports.admin.status_text import BADGES
@@ -43,6 +43,8 @@ Each key is a value of the `status` query parameter, which also accepts the name
 STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {
     key: tab.label for key, tab in TABS.items()
 }
+OTHER_PARAMETERS: Final = (CURSOR_VAR, TENANT_FIELD, PAGE_TENANT_PARAMETER, "csrfmiddlewaretoken")
+"""What a request may have besides the filters."""
 
 
 def match_status(status: Status) -> Q:
@@ -81,7 +83,7 @@ class ExportFilterForm(DateRangeForm):
 
     def __init__(self, request: HttpRequest, data: QueryDict) -> None:
         super().__init__(data)
-        if unknown := data.keys() - {*self.fields, CURSOR_VAR, "csrfmiddlewaretoken"}:
+        if unknown := data.keys() - {*self.fields, *OTHER_PARAMETERS}:
             raise BadRequest(f"Unknown filters: {sorted(unknown)}")
         fields: dict[str, Any] = self.fields
         partners = Destination.objects.select_related("tenant")

@@ -3,6 +3,7 @@
    data-live          Replace this element (it needs an id) periodically, unless it is in use. "always" skips that check.
    data-interval      While the server sends this element, wait this many seconds between those replacements.
    data-source        Take those replacements from this link's page, instead of the current one.
+   data-tenant        The organization that the sidebar names. Background requests are about it, whatever another tab selects.
    data-seconds-left  Count down. At zero, replace the banner's heading and explanation with the text of data-ended.
    data-load          Load this element's text from the given URL.
    data-preview       On input, post this form with preview=yes and replace the elements with the listed ids.
@@ -36,10 +37,11 @@
         return new DOMParser().parseFromString(await response.text(), "text/html");
     }
 
-    /* The header keeps the request from extending an idle session. */
+    /* X-Refresh keeps the request from extending an idle session. */
     function fetchInBackground(url) {
         const signal = AbortSignal.timeout(TIMEOUT_MS);
-        return fetch(url, { headers: { "X-Refresh": "yes" }, redirect: "manual", signal });
+        const headers = { "X-Refresh": "yes", "X-Tenant": document.querySelector("[data-tenant]").dataset.tenant };
+        return fetch(url, { headers, redirect: "manual", signal });
     }
 
     async function loadText(element) {
@@ -208,6 +210,8 @@
         if (page?.querySelector("form[data-restore]")) {
             // Unlike innerHTML, a fragment runs its scripts.
             main.replaceChildren(document.createRange().createContextualFragment(page.querySelector("main").innerHTML));
+            // The input may be about another organization than the one that is selected by now.
+            document.querySelector(".sidebar").replaceWith(page.querySelector(".sidebar"));
         }
         main.inert = false;
     }

@@ -343,3 +343,33 @@ def test_page_without_updates_says_how_old_it_is(owner: BrowserTab, printer: Des
 
     expect(page.get_by_text("Page as of")).to_be_visible()
     owner.check_accessibility("dated-page")
+
+
+@pytest.mark.parametrize(("path", "shows_all"), [(EXPORTS, False), ("/admin/attention/", True)])
+def test_open_list_keeps_its_organization_after_a_link_about_another(
+    owner: BrowserTab, printer: Destination, path: str, *, shows_all: bool
+) -> None:
+    other = ExportFactory.create(unknown=True, name="Raffle")
+    owner.page.clock.install()
+    page = owner.open(path if shows_all else f"{path}?_tenant={printer.tenant_id}")
+    owner.context.request.get(f"/admin/attention/?_tenant={other.tenant_id}")
+    ExportFactory.create(destination=printer, unknown=True, name="Spring appeal")
+
+    page.clock.fast_forward(WINDOW_MS)
+
+    expect(page.locator("main")).to_contain_text("Spring appeal")
+    assert ("Raffle" in owner.text()) is shows_all
+
+
+def test_restored_search_keeps_its_organization_in_the_sidebar(owner: BrowserTab, printer: Destination) -> None:
+    other = DestinationFactory.create().tenant
+    page = owner.open(reverse("admin:exports_contact_changelist", query={"_tenant": str(printer.tenant_id)}))
+    page.get_by_label("Search contacts").fill("C-3")
+    with page.expect_navigation():
+        press(page, "Search")
+    owner.context.request.get(f"/admin/attention/?_tenant={other.id}")
+
+    page.reload()
+
+    expect(page.locator("main")).to_contain_text("Ulm")
+    expect(page.locator(".switcher summary")).to_contain_text(printer.tenant.name)
