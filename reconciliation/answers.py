@@ -35,6 +35,8 @@ def choose_outcome(answer: str, case: AttemptCase) -> Status | None:
     recorded = case.job.status
     if answer == ArrivalAnswer.INCOMPLETE:
         return None  # Whatever proves the data file, a decision would end our tries to deliver the control file.
+    if case.proves_only_data_file and answer != ArrivalAnswer.RECEIVED:
+        return None
     if case.proven_status not in {None, recorded}:
         return case.proven_status
     if answer == ArrivalAnswer.RECEIVED and not case.differences:

@@ -10,7 +10,7 @@ from uuid import UUID
 from django.utils import timezone
 
 from exports.actions.create_replacement import find_refusal, find_refusals
-from exports.delivery.control_files import are_control_files_missing
+from exports.delivery.control_files import are_control_files_in_doubt, are_control_files_missing
 from exports.delivery.evidence import (
     AccessRevoked,
     Acknowledged,
@@ -101,6 +101,11 @@ class AttemptCase:
     @property
     def proven_status(self) -> Status | None:
         return STATUS_BY_CONCLUSION.get(self.verdict.conclusion)
+
+    @property
+    def proves_only_data_file(self) -> bool:
+        """Whether the proof of delivery is the partner's size or checksum, which says nothing of a control file."""
+        return self.proven_status is Status.COMPLETED and are_control_files_in_doubt(self.delivery)
 
     @property
     def may_be_marked_delivered(self) -> bool:

@@ -8,8 +8,9 @@ from typing import assert_never
 
 from exports.contracts.connection import ProofTerms
 from exports.contracts.delivery import ControlContent
-from exports.delivery.evidence import LaterCheck, PartnerStatement, Published
-from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.evidence import Binding, LaterCheck, PartnerStatement, Published
+from exports.delivery.facts import Case, ExpectedFile, find_acknowledgments
+from exports.delivery.proof_rules import Conclusion, evaluate_file
 from exports.delivery.statements import find_differences
 
 
@@ -35,6 +36,18 @@ def list_files(terms: ProofTerms, data: ExpectedFile) -> tuple[ExpectedFile, ...
         content = render_control_file(control.content, data)
         files.append(ExpectedFile(control.get_name(data.name), len(content), hashlib.sha256(content).hexdigest()))
     return tuple(files)
+
+
+def are_control_files_in_doubt(case: Case | None) -> bool:
+    """Return whether only the partner can tell that a delivery's control files have arrived.
+
+    A saved yes does not settle that, even with a checksum, because it may come from a list that named only the data
+    file. An acknowledgment does, because their system has then taken the delivery.
+    """
+    if case is None or any(response.accepted for response in find_acknowledgments(case, Binding.ATTEMPT)):
+        return False
+    _data_file, *control_files = case.files
+    return any(evaluate_file(case, file).conclusion is not Conclusion.COMPLETED for file in control_files)
 
 
 def are_control_files_missing(case: Case | None) -> bool:

@@ -11,6 +11,7 @@ from django.utils import timezone
 
 from exports.admin.base.forms import INCOMPLETE_FORM, ActionForm, conditional, hidden_uuid, long_text, short_text
 from exports.admin.status_text import Badge
+from exports.delivery.control_files import are_control_files_in_doubt
 from exports.delivery.evidence import AccessRevoked, Document, Evidence, PartnerStatement
 from exports.delivery.statements import describe_differences, find_current_statement, find_differences
 from exports.queries.evidence_text import find_partner_answer, is_partner_answer, shorten_name
@@ -152,6 +153,8 @@ class AnswerForm(ActionForm):
         self.other_outcomes = OTHER_OUTCOMES[job.status] if may_decide else ()
         if case.open_answer:
             self.initial.update(_fill_in(case.open_answer))
+        if self.initial.get("statement") is ArrivalAnswer.RECEIVED and are_control_files_in_doubt(case.delivery):
+            del self.initial["statement"]  # That choice would say more than the saved yes does.
 
         fields: dict[str, Any] = self.fields
         # An answer that decides nothing is still worth saving after a colleague has corrected the record.
@@ -364,7 +367,8 @@ class AnswerForm(ActionForm):
     def clean(self) -> None:
         values = self.cleaned_data
         records = self._list_records(self.answer)
-        describes_file = any(values.get(name) is not None for name in COMPARED)
+        # The values that were filled in from a saved answer stay on record, so another answer loses nothing.
+        describes_file = any(values.get(name) not in {None, self.initial.get(name)} for name in COMPARED)
         if describes_file and self.answer not in HAS_FILE:
             self.add_error(None, "Select that they received it, or clear the name, size and SHA-256 of their file.")
         elif not (records or self.new_status):

@@ -19,6 +19,7 @@ from exports.admin.exports.news import describe_outcome, find_latest_news
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.admin.status_text import BUSY_UNKNOWN
+from exports.delivery.control_files import are_control_files_in_doubt
 from exports.delivery.evidence import PartnerStatement
 from exports.delivery.proof_rules import UNPROVEN
 from exports.models import Destination
@@ -41,6 +42,7 @@ PROOFS: Final = {
     Status.COMPLETED: "Our records prove that it arrived.",
     Status.FAILED: "Our records prove that it did not arrive.",
 }
+ONLY_DATA_FILE: Final = "Our records prove that the file arrived, but not that its control file did."
 
 
 class AnswerPage(ExportAction):
@@ -86,7 +88,8 @@ class AnswerPage(ExportAction):
         unfilled = AnswerForm(**arguments)
         does_yes_decide = unfilled.choices[ArrivalAnswer.RECEIVED].outcome is Status.COMPLETED
         is_original = self.record.replaces_job_id is None
-        return write_replacement_warning(self.steps, does_yes_stop_it=does_yes_decide and is_original)
+        does_yes_stop_it = does_yes_decide and is_original and not are_control_files_in_doubt(self.case.delivery)
+        return write_replacement_warning(self.steps, does_yes_stop_it=does_yes_stop_it)
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return {
@@ -116,7 +119,8 @@ class AnswerPage(ExportAction):
         if news := find_latest_news(self.history):
             yield news.sentence
         if case.proven_status and case.proven_status != case.job.status:
-            yield f"{PROOFS[case.proven_status]} {case.verdict.reason}"
+            proof = f"{PROOFS[case.proven_status]} {case.verdict.reason}"
+            yield ONLY_DATA_FILE if case.proves_only_data_file else proof
         elif is_unknown and not news and case.verdict.reason != UNPROVEN.reason:
             yield case.verdict.reason
         yield from describe_name_conflict(self.situation)

@@ -23,9 +23,13 @@ from reconciliation.corrections import is_confirmed
 HAS_FILE: Final = (ArrivalAnswer.RECEIVED, ArrivalAnswer.INCOMPLETE)
 LABELS: Final[dict[str, str]] = {
     ArrivalAnswer.RECEIVED: "They received it",
-    ArrivalAnswer.INCOMPLETE: "They received it, but not its control file",
     ArrivalAnswer.MISSING: "They checked the server's log, and never received it",
     ArrivalAnswer.UNSURE: "It is not in their folder, or they are not sure",
+}
+CONTROL_FILE_LABELS: Final[dict[str, str]] = {
+    **LABELS,
+    ArrivalAnswer.RECEIVED: "They received it, and its control file",
+    ArrivalAnswer.INCOMPLETE: "They received it, but not its control file",
 }
 DOWNLOAD_LABELS: Final[dict[str, str]] = {
     ArrivalAnswer.RECEIVED: "They downloaded it",
@@ -59,8 +63,16 @@ class Choice(NamedTuple):
 
 
 def list_answers(case: AttemptCase) -> list[ArrivalAnswer]:
-    has_control_files = case.delivery is not None and bool(case.delivery.terms.control_files)
-    return [answer for answer in ArrivalAnswer if answer is not ArrivalAnswer.INCOMPLETE or has_control_files]
+    labels = _choose_labels(case)
+    return [answer for answer in ArrivalAnswer if answer in labels]
+
+
+def _choose_labels(case: AttemptCase) -> dict[str, str]:
+    if case.job.destination.traits.stores_files:
+        return DOWNLOAD_LABELS
+    if case.delivery and case.delivery.terms.control_files:
+        return CONTROL_FILE_LABELS
+    return LABELS
 
 
 def say_who_decides(request: HttpRequest, tenant_id: UUID, files: str) -> str:
@@ -83,7 +95,7 @@ def warn_of_early_check(job: ExportJob, file: str) -> str:
 def describe_choice(answer: str, case: AttemptCase, who_decides: str, *, may_decide: bool) -> Choice:
     """Say what follows from an answer, or from `NO_ANSWER`. `case` already includes it."""
     outcome = choose_outcome(answer, case) if may_decide else None
-    labels = DOWNLOAD_LABELS if case.job.destination.traits.stores_files else LABELS
+    labels = _choose_labels(case)
     consequence = describe_consequence(answer, case, outcome, who_decides)
     warnings = tuple(_list_warnings(answer, case, outcome, may_decide=may_decide))
     return Choice(labels.get(answer, ""), case, outcome, consequence, warnings)

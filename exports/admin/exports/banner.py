@@ -35,16 +35,18 @@ from exports.admin.exports.news import (
     find_latest_news,
 )
 from exports.admin.exports.next_steps import CANCELS_REPLACEMENTS, CLOSES_DUPLICATES, NextSteps, StepLink, Task
-from exports.admin.exports.partner_message import describe_lookalike, file_tag, name_holder
+from exports.admin.exports.partner_message import describe_lookalike, file_tag, name_control_files, name_holder
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.admin.match_counts import describe_rows
 from exports.admin.same_mailing import describe_other
 from exports.choices import HoldCause
 from exports.delivery import evidence
+from exports.delivery.control_files import are_control_files_in_doubt
 from exports.models import CancellationRequest, DuplicateState, ExportJob, Hold, RecallState
 from exports.operations import health
 from exports.queries import evidence_text
+from exports.queries.delivery_case import load_case
 from exports.queries.deltas import ListRepair, choose_list_repair, find_next_run
 from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import NOTHING_SENT, as_sentence, format_actor, format_size, quote
@@ -1068,14 +1070,17 @@ def _ask_and_pass_on(steps: NextSteps, history: History, step: StepLink | None =
     if step is None:
         subject = next(other for other in steps.situation.same_key if other.history is history)
         step = NextSteps(steps.request, subject).correction
+    question = _ask_whether_it_arrived(history)
+    if history.control_file_names:
+        question = _join(question, format_html("Ask about {} too.", name_control_files(history)))
     if step:
-        return Todo(_join(_ask_whether_it_arrived(history), "Then record their answer."), _suggest(step))
+        return Todo(_join(question, "Then record their answer."), _suggest(step))
 
     names = name_colleagues(steps.request, history.job.tenant_id, "reconcile_exportjob")
     then = f"Then tell {names}, who can record the answer."
     if not names:
         then = f"Nobody in the team can record the answer. {ADD_AN_OWNER}"
-    return Todo(_join(_ask_whether_it_arrived(history), then), _offer_arrival_email(history))
+    return Todo(_join(question, then), _offer_arrival_email(history))
 
 
 def _ask_whether_it_arrived(history: History) -> str:
@@ -1157,9 +1162,14 @@ def _delegate(steps: NextSteps, permissions: tuple[str, ...], deed: str, opening
 def _assign_marking(steps: NextSteps, unknown: History) -> str:
     situation = steps.situation
     subject = "it" if unknown is situation.history else "the first file"
-    sentence = _assign(steps, f"mark {subject} as delivered", "Their answer is saved, so")
+    deed = f"mark {subject} as delivered"
+    if are_control_files_in_doubt(load_case(unknown.job)):
+        question = _ask(unknown, format_html("whether they received {}", name_control_files(unknown)))
+        sentence = _join(question, _assign(steps, deed, "If they have its control file too,"))
+    else:
+        sentence = _assign(steps, deed, "Their answer is saved, so")
     if situation.stoppable_replacement:
-        return f"{sentence} That stops the replacement, if its sending has not begun."
+        return _join(sentence, "That stops the replacement, if its sending has not begun.")
     return sentence
 
 

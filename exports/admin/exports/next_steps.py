@@ -157,8 +157,10 @@ class NextSteps:
             return None
 
         # Marking the original as delivered stops the replacement, and settles the record in the same step.
-        if situation.original.has_clear_yes and not situation.late_cancellation:
-            marking = self._advise_on_unknown(situation.original)
+        # With a control file, the partner may have to be asked first, and the replacement would not wait for that.
+        original = situation.original
+        if original.has_clear_yes and not original.history.control_file_names and not situation.late_cancellation:
+            marking = self._advise_on_unknown(original)
             if marking.step:
                 return marking
 
@@ -167,7 +169,7 @@ class NextSteps:
         return Advice(Task.CANCEL_REPLACEMENT, step)
 
     def _advise_on_unknown(self, unknown: Situation) -> Advice:
-        """Advise on this export or its original. Nobody is told to ask a partner that has already said yes."""
+        """Advise on this export or its original. Nobody is told to ask again about a file that has a yes."""
         if unknown is self.situation:
             step = self.offer("reconcile")
         else:

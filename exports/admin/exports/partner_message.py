@@ -4,8 +4,9 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Final
 
+from django.template.defaultfilters import pluralize
 from django.utils import timezone
-from django.utils.html import format_html
+from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
 from exports.admin.base.emails import REPLACE_YOUR_LIST, write_email
@@ -54,6 +55,13 @@ def file_tag(history: History) -> SafeString:
     return format_html("<code>{}</code>", shorten_name(history.name_at_partner, history.job))
 
 
+def name_control_files(history: History) -> SafeString:
+    """Return a phrase such as "its control file a.csv.fin", with shortened names."""
+    names = history.control_file_names
+    tags = format_html_join(" and ", "<code>{}</code>", ((shorten_name(name, history.job),) for name in names))
+    return format_html("its control file{} {}", pluralize(names), tags)
+
+
 def describe_lookalike(history: History) -> str:
     """Return a warning if the partner could take our unfinished upload for the file."""
     contract = history.contract
@@ -79,8 +87,10 @@ def list_questions(history: History) -> list[str]:
     when = describe_sending_time(history.job)
     if history.job.destination.traits.stores_files:
         return [format_html("Did you download {}, prepared {}?", file_tag(history), when)]
-    questions = [format_html("Did you receive {}, sent {}?", file_tag(history), when)]
-    return list(filter(None, (*questions, describe_lookalike(history), CHECK_THE_LOG)))
+    questions = [format_html("Did you receive {}, sent {}?", file_tag(history), when), describe_lookalike(history)]
+    if history.control_file_names:
+        questions.append(format_html("Did you also receive {}?", name_control_files(history)))
+    return list(filter(None, (*questions, CHECK_THE_LOG)))
 
 
 def write_arrival_email(history: History) -> str:
@@ -91,6 +101,7 @@ def write_arrival_email(history: History) -> str:
         f"Did you receive it? {describe_lookalike(history)}".strip(),
         CHECK_THE_LOG,
         "If you have it, please send us the name, the size in bytes and the SHA-256 checksum of your copy.",
+        *(f"Did you also receive its control file {name}?" for name in history.control_file_names),
     )
 
 

@@ -16,7 +16,7 @@
    data-replacements  Have this button count that many replacements, plus the data-adds of each ticked box.
    data-copy          Copy the attribute's value.
    data-print         Print the page.
-   data-tick-all      Select every radio button in this form that has the given value.
+   data-tick-others   Select the radio button with the given value in each group of this form that has no answer yet.
    data-select-all    Toggle all checkboxes with the given name. */
 
 "use strict";
@@ -266,9 +266,11 @@
 
     document.addEventListener("click", async ({ target }) => {
         if (target.matches("[data-print]")) print();
-        if (target.matches("[data-tick-all]")) {
-            const radios = target.form.querySelectorAll(`[type="radio"][value="${target.dataset.tickAll}"]`);
-            for (const radio of radios) radio.checked = true;
+        if (target.matches("[data-tick-others]")) {
+            const radios = target.form.querySelectorAll(`[type="radio"][value="${target.dataset.tickOthers}"]`);
+            for (const radio of radios) {
+                if (!target.form.elements[radio.name].value) radio.checked = true;
+            }
         }
         if (!target.matches("[data-copy]")) return;
         try {

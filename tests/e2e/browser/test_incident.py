@@ -175,7 +175,7 @@ def test_clerk_enters_twenty_answers_during_a_call(clerk: Colleague, printer: De
 
     open_reconciliation(clerk)
     look(clerk.tab, "several-reconcile", "What did they say about each file?", "An empty folder is not Never received.")
-    clerk.click(f"Tick “Received” for all {TOTAL}")
+    clerk.click("They said that all the others arrived")
     for name in names[:LOST]:
         clerk.tick(name, "Never received")
     clerk.fill("Who told you?", "Pia by phone")

@@ -1,15 +1,16 @@
-"""Tests the comparison of a partner's answer in a browser."""
+"""Tests the forms for a partner's answer in a browser."""
 
 from collections.abc import Callable
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 
 from exports.models import Destination
 from exports.states import Status
 from tests.support.browser.steps import enter_answer, press
 from tests.support.browser.tab import BrowserTab
-from tests.support.console.pages import EXPORTS
+from tests.support.console.bulk_reconciliation import open_form
+from tests.support.console.pages import EXPORTS, signed_in
 from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import ExportFactory, UserFactory
 from tests.support.queries import reload
@@ -59,3 +60,35 @@ def test_primary_button_of_a_correction_follows_the_answer(
     button.click()
     page.wait_for_url("**/change/")
     assert reload(job).status == Status.COMPLETED
+
+
+@pytest.fixture
+def reply_page(open_tab: Callable[..., BrowserTab], approved_destination: Destination) -> Page:
+    """Open the form for several, with three files whose names differ in length."""
+    towns = ("Looe", "Launceston", "Saltash, Callington, Gunnislake and the rest of the Tamar Valley")
+    jobs = [
+        ExportFactory.create(destination=approved_destination, unknown=True, name=f"Booster reminders {town}")
+        for town in towns
+    ]
+    clerk = UserFactory.create(tenants=[approved_destination.tenant], role="Reconciliation staff")
+    return open_tab(clerk).open(open_form(signed_in(clerk), *jobs))
+
+
+def test_button_for_all_the_others_keeps_a_denial(reply_page: Page) -> None:
+    reply_page.get_by_role("radio", name="Never received").first.check()
+
+    reply_page.locator(".answer-rows ~ p").get_by_role("button").click()
+
+    ticked = reply_page.locator(".answer-rows label:has(:checked)")
+    expect(ticked).to_have_text(["Never received", "Received", "Received"])
+
+
+def test_answers_keep_their_columns_whatever_the_length_of_a_name(reply_page: Page) -> None:
+    radios = reply_page.get_by_role("radio", name="Never received")
+    for width in (1280, 700, 360):
+        reply_page.set_viewport_size({"width": width, "height": 900})
+
+        positions = radios.evaluate_all("radios => radios.map(radio => radio.getBoundingClientRect().x)")
+
+        assert positions == [positions[0]] * 3, width
+        assert reply_page.evaluate("document.documentElement.scrollWidth") <= width

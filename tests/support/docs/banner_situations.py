@@ -20,6 +20,7 @@ from exports.transports.sftp.terms import ExistenceCheck
 from exports.worker.rechecks import OVERTAKEN
 from tests.support import transitions
 from tests.support import valid_histories as histories
+from tests.support.constants import SHA256
 from tests.support.deltas import DELTA_TERMS
 from tests.support.downloads import expire
 from tests.support.factories import (
@@ -361,6 +362,14 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It needs a control file": [partial(start_under, terms=CONTROL_FILE, unknown=True)],
         "We cannot look into their folder": [partial(start_under, terms=WRITE_ONLY, unknown=True)],
         "A yes is saved": [unknown, save_yes],
+        "A yes is saved, and it needs a control file": [
+            partial(start_under, terms=CONTROL_FILE, unknown=True),
+            save_yes,
+        ],
+        "Their checksum proves only the data file": [
+            partial(start_under, terms=CONTROL_FILE, publish_timed_out=True),
+            partial(save_yes, sha256=SHA256.hex()),
+        ],
         "They have it, but not its control file": [
             partial(start_under, terms=CONTROL_FILE, unknown=True),
             partial(save_yes, lacks_control_files=True),
@@ -445,6 +454,11 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         ],
         "A yes is saved, and a replacement waits": [unknown, add_replacement, save_yes],
         "That waiting replacement": [unknown, add_replacement, save_yes, its_replacement, delay],
+        "A yes leaves the control file in doubt, and a replacement waits": [
+            partial(start_under, terms=CONTROL_FILE, unknown=True),
+            add_replacement,
+            save_yes,
+        ],
         "A no is saved, and a replacement waits": [unknown, add_replacement, save_no],
         "They describe another file, and a replacement waits": [unknown, add_replacement, partial(save_yes, size=10)],
         "A replacement was started despite a yes": [unknown, save_yes, add_replacement],
