@@ -137,8 +137,8 @@ def find_shared_names(jobs: Sequence[ExportJob]) -> set[str]:
 def find_standing_cancellations(job: ExportJob) -> QuerySet[CancellationRequest]:
     """Return the requests that came too late to stop the export's file, and still stop its control files.
 
-    They can be about any export with its delivery key. One stands until someone clicks "No need", and does not apply to
-    a replacement that was created after it.
+    They can be about any export with its delivery key. One stands until someone clicks "Let them use the file", and
+    does not apply to a replacement that was created after it.
     """
     same_key = ExportJob.objects.originals_and_replacements([job.original_id])
     recalls = Recall.objects.filter(job_id__in=same_key.values("id")).exclude(state=RecallState.NOT_NEEDED)

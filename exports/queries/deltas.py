@@ -41,11 +41,15 @@ def choose_list_repair(job: ExportJob) -> ListRepair:
     return ListRepair.REPEAT_WITHOUT_REMOVALS if contract.omit_removals else ListRepair.REPEAT_CHANGES
 
 
+def is_paused(partner: Destination) -> bool:
+    """Return whether the partner's exports, or all of its tenant, wait until someone resumes them."""
+    applies = Q(destination_id=partner.id) | Q(destination_id=None, tenant_id=partner.tenant_id)
+    return Hold.objects.filter(applies, cause=HoldCause.PAUSED, ended_at=None, until=None).exists()
+
+
 def find_next_run(partner: Destination) -> datetime | None:
     """Return when a partner's next file can be built without anyone's click. The time is past if an export waits."""
-    applies = Q(destination_id=partner.id) | Q(destination_id=None, tenant_id=partner.tenant_id)
-    pauses = Hold.objects.filter(applies, cause=HoldCause.PAUSED, ended_at=None, until=None)
-    if not partner.is_enabled or pauses.exists():
+    if not partner.is_enabled or is_paused(partner):
         return None
     waiting = ExportJob.objects.filter(destination_id=partner.id, status__in=(Status.QUEUED, Status.RUNNING))
     times = (waiting.aggregate(at=Min("created_at"))["at"], partner.schedules.aggregate(at=Min("next_run_at"))["at"])

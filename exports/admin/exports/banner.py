@@ -18,6 +18,7 @@ from django.utils import timezone
 from django.utils.html import format_html, format_html_join
 from django.utils.text import capfirst
 
+from exports.access import actor_name
 from exports.actor_names import ActorKind
 from exports.admin import status_text
 from exports.admin.base.access import may
@@ -47,7 +48,7 @@ from exports.models import CancellationRequest, DuplicateState, ExportJob, Hold,
 from exports.operations import health
 from exports.queries import evidence_text
 from exports.queries.delivery_case import load_case
-from exports.queries.deltas import ListRepair, choose_list_repair, find_next_run
+from exports.queries.deltas import ListRepair, choose_list_repair, find_next_run, is_paused
 from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import NOTHING_SENT, as_sentence, format_actor, format_size, quote
 from exports.queries.history import History, load_history
@@ -72,8 +73,8 @@ CANNOT_TAKE_BACK: Final = (
 TWO_FILES: Final = (
     "They may have two files of this name. If nothing should have been sent, both must go. Otherwise, they keep one."
 )
-CONTROL_FILE_FOLLOWS: Final = "After “No need”, we may deliver a missing control file, and their system loads the data."
-NOT_ASKED: Final = "I have not asked them, and they may use it"
+NOT_ASKED: Final = "I have not asked them: let them use the file"
+"""Without its first half, whoever has had the file deleted might click it, and lose the file's removals."""
 REPLACEMENT_FATES: Final[dict[str, str]] = {
     Status.QUEUED: "is waiting",
     Status.RUNNING: "is being prepared",
@@ -149,11 +150,13 @@ class Banner:
 def write_banner(steps: NextSteps) -> Banner:
     """Return the banner of the export's own page."""
     situation = steps.situation
-    banner = replace(write_status(steps), todo=_write_todo(steps))
+    status = write_status(steps)
+    todo = _write_todo(steps)
+    # The advice can begin with one of these sentences, such as who cancelled a replacement.
+    why = [sentence for sentence in status.why if not todo.sentence.startswith(sentence)]
     if later := situation.later_export:
-        other = describe_other(situation.mailing, load_history(later.job), is_same_mailing=later.is_same_mailing)
-        return replace(banner, why=(*banner.why, other))
-    return banner
+        why.append(describe_other(situation.mailing, load_history(later.job), is_same_mailing=later.is_same_mailing))
+    return replace(status, why=tuple(why), todo=todo)
 
 
 def write_status(steps: NextSteps, *, sent: str = "") -> Banner:
@@ -943,9 +946,8 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             return _ask_before_sending(situation)
         case Task.APPLY_REMEDY:
             return Todo(_assign(steps, situation.remedy.deed) if situation.remedy else "", buttons)
-        case Task.REPLACE if situation.replacement_cancellation:
-            step = _assign(steps, "replace it", "If it should be sent after all,")
-            return Todo(_join(_ask_to_accept(history), step), buttons)
+        case Task.REPLACE if cancellation := situation.replacement_cancellation:
+            return _write_cancelled_replacement_todo(steps, cancellation)
         case Task.REPLACE if request := _ask_to_accept(history):
             return Todo(
                 _join(request, _assign(steps, "replace the export", "Then")), buttons or _offer_refusal_email(history)
@@ -962,6 +964,24 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             assert_never(task)
 
 
+def _write_cancelled_replacement_todo(steps: NextSteps, request: CancellationRequest) -> Todo:
+    situation = steps.situation
+    step = steps.advice.step
+    refusal = _ask_to_accept(situation.history)
+    advice = _assign(steps, "replace it", "If it should be sent after all,")
+    if not situation.may_have_arrived:
+        return Todo(_join(refusal, advice), _suggest(step))
+
+    # Whoever cancelled may have heard that the partner has found the first file.
+    requester = request.requested_by
+    if ActorKind.USER.matches(requester) and requester != actor_name(steps.request.user):
+        advice = _join(f"Ask {format_actor(requester)} before it is sent again.", "" if step else advice)
+    cancellation = _say_who(
+        request, "cancelled it" if request.job_id == situation.job.id else "cancelled the replacement"
+    )
+    return Todo(_join(cancellation, advice, refusal), _suggest(step, Style.SECONDARY))
+
+
 def _write_recall_todo(steps: NextSteps) -> Todo:
     job = steps.situation.job
     repair = choose_list_repair(job)
@@ -973,9 +993,7 @@ def _write_recall_todo(steps: NextSteps) -> Todo:
     sentence = _ask_to_delete(steps)
     buttons: list[Button] = [CopyButton(COPY_EMAIL, email)]
     if steps.may_cancel:
-        buttons += _offer_to_close(export_url(job.id, "cancel_recall"), RecallState)
-        if job.status == Status.OUTCOME_UNKNOWN and steps.situation.history.control_file_names:
-            sentence = _join(sentence, CONTROL_FILE_FOLLOWS)
+        buttons += _offer_to_close(export_url(job.id, "cancel_recall"), RecallState, "Let them use the file")
     elif names := name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions):
         sentence = _join(sentence, f"Tell {names} when you have.")
     return Todo(sentence, (*buttons, *_suggest(steps.suggested, Style.LINK)))
@@ -987,12 +1005,14 @@ def _write_repair_todo(steps: NextSteps, repair: ListRepair, email: str) -> Todo
     job = history.job
     advice = REPAIRS[repair]
     warning = _ask(history, format_html("not to use {}", file_tag(history)))
-    fix = advise(steps.request, job.tenant_id, "add_hold", f"fix what was wrong or pause {job.destination.name}")
+    deed = f"fix what was wrong, if anything, or pause {job.destination.name}"
+    fix = advise(steps.request, job.tenant_id, "add_hold", deed)
     parts = (
         TodoPart(warning, advice.instruction, (CopyButton(COPY_EMAIL, email, Style.LINK),)),
         TodoPart(
             _join(fix, _say_when_next_file_starts(job)),
             "Otherwise the next file repeats the mistake. A pause also holds back opt-outs.",
+            _offer_to_pause(steps),
         ),
     )
     suggestion = _suggest(steps.suggested, Style.LINK)
@@ -1007,10 +1027,16 @@ def _write_repair_todo(steps: NextSteps, repair: ListRepair, email: str) -> Todo
         SubmitButton("I have done both", Style.PRIMARY, "state", RecallState.ASKED, url, BANNER_FORM),
         SubmitButton(NOT_ASKED, Style.LINK, "state", RecallState.NOT_NEEDED, url, BANNER_FORM),
     )
-    sentence = f"After you click “I have done both”, and once it is fixed, the next file {advice.effect}."
-    return Todo(
-        f"{sentence} If you have asked them, click it even if nothing needed fixing.", (*buttons, *suggestion), parts
-    )
+    sentence = f"Then click “I have done both”. Once it is fixed, the next file {advice.effect}."
+    return Todo(sentence, (*buttons, *suggestion), parts)
+
+
+def _offer_to_pause(steps: NextSteps) -> tuple[Button, ...]:
+    partner = steps.situation.job.destination
+    if not may(steps.request, "add_hold") or is_paused(partner):
+        return ()
+    url = reverse("admin:exports_hold_pause", query={"destination": str(partner.id)})
+    return (LinkButton("Pause", url, Style.LINK),)
 
 
 def _say_when_next_file_starts(job: ExportJob) -> str:
@@ -1033,16 +1059,16 @@ def _write_duplicate_todo(steps: NextSteps, duplicate: Duplicate) -> Todo:
     )
     buttons: list[Button] = [CopyButton(COPY_EMAIL, partner_message.write_duplicate_email(duplicate))]
     if steps.may_close_duplicate:
-        buttons += _offer_to_close(export_url(job.id, "sent_twice"), DuplicateState)
+        buttons += _offer_to_close(export_url(job.id, "sent_twice"), DuplicateState, "No need")
     elif names := name_colleagues(steps.request, job.tenant_id, *CLOSES_DUPLICATES):
         sentence = _join(sentence, f"Tell {names} when you have.")
     return Todo(sentence, (*buttons, *_suggest(steps.suggested, Style.LINK)))
 
 
-def _offer_to_close(url: str, states: type[RecallState | DuplicateState]) -> list[Button]:
+def _offer_to_close(url: str, states: type[RecallState | DuplicateState], not_needed_label: str) -> list[Button]:
     return [
         SubmitButton("I have asked them", Style.SECONDARY, "state", states.ASKED, url, BANNER_FORM),
-        SubmitButton("No need", Style.LINK, "state", states.NOT_NEEDED, url, BANNER_FORM),
+        SubmitButton(not_needed_label, Style.LINK, "state", states.NOT_NEEDED, url, BANNER_FORM),
     ]
 
 

@@ -42,7 +42,7 @@ from exports.states import Status
 OUTCOME_PARAMETER = "cancellation"
 RECALL_ACTIONS = {
     RecallState.ASKED: "Asked for an export's file to be deleted",
-    RecallState.NOT_NEEDED: "Saw no need to have an export's file deleted",
+    RecallState.NOT_NEEDED: "Let the recipient use an export's file",
 }
 """What the audit log calls each way of closing a recall."""
 
@@ -80,7 +80,7 @@ class RecallForm(ActionForm):
 
 
 class RecallView(ExportPage, FormPage[ExportJob]):
-    """Records "I have asked them" or "No need". That dismisses nothing.
+    """Records "I have asked them" or "Let them use the file". That dismisses nothing.
 
     For a delta, the first is labelled "I have done both", and puts the file in doubt.
     """

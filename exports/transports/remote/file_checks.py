@@ -23,7 +23,7 @@ def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], 
                 continue
             if job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case):
                 if find_standing_cancellations(job).exists():
-                    continue  # A check would outdate the partner's report, which counts again after "No need".
+                    continue  # A check would outdate the partner's report, which counts again if they may use the file.
                 record_intent = partial(_record_intent, job, observed_by=observed_by)
                 published = tuple(transport.publish_missing_files(session, case, job.get_attempt_id(), record_intent))
                 if published:

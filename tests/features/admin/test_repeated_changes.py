@@ -91,7 +91,7 @@ def test_list_is_put_right_whether_or_not_the_partner_used_the_mistake(shop: Let
 def test_file_that_the_partner_may_use_is_not_repeated(shop: LetterShop, operator: RoleClient) -> None:
     page = cancel_too_late(operator, shop.export())
 
-    press(operator, page, "I have not asked them, and they may use it")
+    press(operator, page, "I have not asked them: let them use the file")
 
     assert read_changes(shop, shop.export()) == {}
 

@@ -58,6 +58,20 @@ def test_banner_and_replace_say_who_cancelled_the_replacement(
     assert "Its replacement was cancelled." in text_of(approver.get("/admin/attention/"))
 
 
+def test_advice_begins_with_the_cancellation_and_does_not_urge_another_replacement(
+    approver: RoleClient, approved_destination: Destination
+) -> None:
+    original = situations.denied(approved_destination)
+    cancel_a_replacement(original)
+
+    page = approver.get(export_url(original.id))
+
+    _heading, why, advice = read_banner(page).split(" | ")
+    assert "cancelled" not in why
+    assert advice == f"{CANCELLED} Ask rosa before it is sent again."
+    assert f'<a class="button" data-suggested href="{export_url(original.id, "replace")}">' in page.text
+
+
 def test_replace_that_was_opened_before_the_cancellation_is_stale(
     approver: RoleClient, approved_destination: Destination
 ) -> None:
@@ -136,7 +150,7 @@ def office(partner: PartnerAccount) -> Office:
     return Office(partner)
 
 
-def test_control_file_of_a_mistake_is_delivered_only_after_no_need(office: Office) -> None:
+def test_control_file_of_a_mistake_is_delivered_only_once_they_may_use_the_file(office: Office) -> None:
     job = office.send_data_file()
     office.report_mistake(job)
 

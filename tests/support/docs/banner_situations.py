@@ -452,6 +452,14 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             cancel,
             its_original,
         ],
+        "That cancelled replacement": [denied, add_replacement, its_replacement, cancel],
+        "An API client cancelled that replacement": [
+            denied,
+            add_replacement,
+            its_replacement,
+            cancel_by_api,
+            its_original,
+        ],
         "A yes is saved, and a replacement waits": [unknown, add_replacement, save_yes],
         "That waiting replacement": [unknown, add_replacement, save_yes, its_replacement, delay],
         "A yes leaves the control file in doubt, and a replacement waits": [
