@@ -6,12 +6,13 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from django.db.models import BooleanField, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Value, Window
-from django.db.models.functions import Lower, RowNumber
+from django.db.models.functions import Greatest, Lower, RowNumber
 from structlog.contextvars import bind_contextvars
 
 from exports.access import Rows, TenantScope
 from exports.actor_names import ActorKind
 from exports.models import CancellationRequest, CreationRequest, Delivery, Destination, ExportJob, OutboxMessage, Tenant
+from exports.queries.evidence_text import SHOWN_KEY_LENGTH
 from exports.queries.keyset import Keyset
 from exports.states import UNFINISHED, FailureReason, Status
 
@@ -34,6 +35,8 @@ access_log = logging.getLogger("exports.access")
 
 _UUID = re.compile(r"[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}", re.IGNORECASE)
 _FINAL_NAME = re.compile(r"(?:.*/)?(?:contacts-)?(?P<key>[A-Za-z0-9-]{1,200})(?:\.[A-Za-z0-9.]{1,20})?", re.IGNORECASE)
+_SHORT_KEY = re.compile(rf"(?P<start>[0-9a-f]{{{SHOWN_KEY_LENGTH}}})(?:…|\.\.\.|$)")
+"""The start of a delivery key as `shorten_key()` prints it, or as someone types that."""
 
 
 def as_uuid(text: str) -> UUID | None:
@@ -82,7 +85,7 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
     """Filter exports by a search term.
 
     Return the exports whose ID, delivery key or file name matches, along with their replacements. If
-    there are none, search by the names of exports and partners, and by the start of file names, instead.
+    there are none, search by the names of exports and partners, and by the start of file names and keys, instead.
     """
     text = text.strip()
     # People paste whole paths from the partner's server.
@@ -99,6 +102,9 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
     ids = find_by_name(text, scope)
     if len(file_name) >= MIN_PREFIX_LENGTH:
         ids.update(files.filter(file__startswith=file_name).order_by("-created_at")[:MAX_NAME_MATCHES])
+    if short_key := _SHORT_KEY.search(file_name):
+        originals = _find_by_start_of_key(short_key["start"], scope)
+        ids |= originals | _find_replacements(originals)
 
     partners = scope.narrow(Destination.objects.filter(name__icontains=text))
     condition = Q(destination_id__in=list(partners.values_list("id", flat=True)))
@@ -175,6 +181,15 @@ def _extract_keys(text: str) -> set[str]:
 def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
     rows = _filter_by_tenant(Delivery.objects.filter(delivery_key__in=sorted(keys)), scope)
     return set(rows.values_list("original_job_id", flat=True)[:MAX_MATCHES])
+
+
+def _find_by_start_of_key(start: str, scope: TenantScope) -> set[UUID]:
+    """Return the originals whose delivery key is a UUID that has `start` as its first group."""
+    # LIKE can use the primary key only under the collation "C", so a range narrows the search. The database chooses
+    # its end, because "f" is not the last digit everywhere: Danish sorts "aa" after it.
+    end = Greatest(*(Value(f"{start}-{digit * 6}") for digit in "0123456789abcdef"))
+    rows = Delivery.objects.filter(delivery_key__range=(start, end), delivery_key__startswith=start)
+    return set(_filter_by_tenant(rows, scope).values_list("original_job_id", flat=True)[:MAX_MATCHES])
 
 
 def find_by_name(text: str, scope: TenantScope) -> set[UUID]:

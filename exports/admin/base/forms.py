@@ -105,11 +105,19 @@ def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
     return FormStep.REVIEW
 
 
+class MultilineField(forms.CharField):
+    """Counts a line break as one character, as `maxlength` does. A browser submits it as CR LF (HTML, "textarea")."""
+
+    def to_python(self, value: Any) -> str:
+        text = super().to_python(value) or ""
+        return text.replace("\r\n", "\n")
+
+
 def long_text(
     label: str, *, required: bool = True, help_text: str = "", rows: int = 3, **kwargs: Any
 ) -> forms.CharField:
     widget = forms.Textarea({"rows": rows, "cols": 60})
-    return forms.CharField(
+    return MultilineField(
         label=label, required=required, help_text=help_text, max_length=MAX_REASON_LENGTH, widget=widget, **kwargs
     )
 

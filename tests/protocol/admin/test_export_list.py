@@ -1,6 +1,7 @@
 """The export list: search, filters, pagination and CSV download."""
 
 import csv
+import re
 
 import pytest
 
@@ -27,6 +28,27 @@ def test_search_finds_exports_and_their_replacements_by_delivery_key(
     )
     replacement = ExportFactory.create(original=original)
     assert list_export_ids(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
+
+
+@pytest.mark.parametrize("second_group", ["0000", "aaaa", "ffff"])
+def test_search_finds_an_export_by_its_shortened_name_or_key(
+    viewer: RoleClient, destination: Destination, second_group: str
+) -> None:
+    rest = f"{second_group}-5fff-bfff-ffffffffffff"
+    original = ExportFactory.create(destination=destination, delivery_key=f"f2978f8d-{rest}", unknown=True)
+    (printed,) = set(re.findall(r"\S+…\.csv", text_of(viewer.get("/admin/attention/"))))
+    replacement = ExportFactory.create(original=original)
+    ExportFactory.create(destination=destination, delivery_key=f"f2978f8e-{rest}")
+    ExportFactory.create(delivery_key=original.delivery_key)
+
+    for text in (printed, f"/in/{printed}.fin", printed.replace("…", "..."), "f2978f8d", " F2978F8D… "):
+        assert list_export_ids(viewer, q=text) == [str(replacement.id), str(original.id)], text
+
+
+def test_search_for_a_date_still_finds_a_name(viewer: RoleClient, destination: Destination) -> None:
+    job = ExportFactory.create(destination=destination, name="Appeal 20261231")
+
+    assert list_export_ids(viewer, q="20261231") == [str(job.id)]
 
 
 def test_search_finds_an_export_by_a_file_name_without_the_delivery_key(

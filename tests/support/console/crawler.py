@@ -146,7 +146,7 @@ def _queries(tenant: Tenant) -> Iterator[str]:
     yield from (f"status={status}" for status in Status)
     yield from (f"created_by={name}" for name in ("crm", "olga", "rare", "gone", "nobody"))
     yield from (f"status={tab}&start=2020-01-01" for tab in TABS)
-    yield from ("age=day", "end=2020-01-01", f"q={destination.name}")
+    yield from ("age=day", "end=2020-01-01", f"q={destination.name}", f"q={job.delivery_key[:8]}")
     yield from (f"destination={destination.id}", f"destination={destination.id}&status=Failed")
     yield from (
         f"q={text}" for text in (job.id, f"contacts-{job.delivery_key}.csv", request.id, "no-such-key", "contacts-1")

@@ -9,7 +9,7 @@ from django.http import HttpRequest, QueryDict
 
 from exports.access import actor_name
 from exports.actions.change_contract import store_credential
-from exports.admin.base.forms import SecretTextarea
+from exports.admin.base.forms import MultilineField, SecretTextarea
 from exports.admin.partners.forms import KEY_TEXT, MAX_PASTED_LENGTH, ConnectionForm
 from exports.admin.transports.sftp.host_key import HostKeyView
 from exports.admin.transports.sftp.sync_form import FETCH_TIMEOUT_SECONDS, SftpSyncForm
@@ -53,20 +53,20 @@ class SftpForm(ConnectionForm):
         choices=[("", "No"), (KeyType.ED25519, "Ed25519"), (KeyType.RSA, "RSA, for older servers")],
         required=False,
     )
-    private_key = forms.CharField(
+    private_key = MultilineField(
         help_text="In OpenSSH or PEM format.",
         required=False,
         max_length=MAX_PASTED_LENGTH,
         widget=SecretTextarea(KEY_TEXT),
     )
     passphrase = forms.CharField(required=False, strip=False, widget=forms.PasswordInput({"autocomplete": "off"}))
-    certificate = forms.CharField(
+    certificate = MultilineField(
         help_text="Only if the partner has signed the key.",
         required=False,
         max_length=MAX_PASTED_LENGTH,
         widget=SecretTextarea(KEY_TEXT),
     )
-    pasted_host_keys = forms.CharField(
+    pasted_host_keys = MultilineField(
         label="Other host keys",
         help_text="From a .pub file or ssh-keyscan, or a block that starts with BEGIN SSH2 PUBLIC KEY.",
         required=False,

@@ -4,7 +4,7 @@ from typing import Final
 
 from django import forms
 
-from exports.admin.base.forms import SecretTextarea
+from exports.admin.base.forms import MultilineField, SecretTextarea
 from exports.admin.base.views import Notice
 from exports.admin.file_syncs import FolderSyncForm, secret_input
 from exports.admin.partners.forms import KEY_TEXT, MAX_PASTED_LENGTH
@@ -32,7 +32,7 @@ class SftpSyncForm(FolderSyncForm):
     credential_class = Secret
 
     password = secret_input("Password", "Use an account that can only read the folder.")
-    private_key = forms.CharField(
+    private_key = MultilineField(
         help_text="Instead of a password, in OpenSSH or PEM format.",
         required=False,
         max_length=MAX_PASTED_LENGTH,
