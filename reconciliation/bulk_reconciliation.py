@@ -75,7 +75,7 @@ def reconcile_item(item: BulkActionItem) -> str:
 
     # Whatever has happened since the preview, their yes must keep an export from being sent again.
     is_disputed = statement.received and job.status == Status.FAILED
-    warns_of_replacement = statement.received and _is_being_replaced(case)
+    warns_of_replacement = statement.received and case.history.has_unfinished_replacement
     has_news = len(answered.evidence) != proposal.evidence_count + 1
     is_outdated = not is_disputed and (has_news or not _still_applies(proposal, statement, answered))
     if is_outdated and not warns_of_replacement:
@@ -88,11 +88,6 @@ def reconcile_item(item: BulkActionItem) -> str:
     if proposal.outcome is None or is_disputed:
         return NOW_DISPUTED if is_disputed else STILL_UNKNOWN
     return _record_outcome(item.action, answered, proposal.outcome, proposal.reference)
-
-
-def _is_being_replaced(case: AttemptCase) -> bool:
-    replacement = case.history.replacement
-    return replacement is not None and replacement.status in UNFINISHED
 
 
 def _still_applies(proposal: Proposal, statement: PartnerStatement, answered: AttemptCase) -> bool:

@@ -114,9 +114,7 @@ def find_same_name_exports(job: ExportJob, location: str) -> QuerySet[ExportJob]
 
     The search covers every destination that has ever used `location`.
     """
-    sharing = DestinationContract.objects.filter(location=location)
-    jobs = ExportJob.objects.filter(destination_id__in=sharing.values("destination_id"))
-    return jobs.filter(expected_file_name=job.expected_file_name).exclude(id=job.id)
+    return _find_exports_to([location]).filter(expected_file_name=job.expected_file_name).exclude(id=job.id)
 
 
 def find_shared_names(jobs: Sequence[ExportJob]) -> set[str]:
@@ -125,13 +123,16 @@ def find_shared_names(jobs: Sequence[ExportJob]) -> set[str]:
     The search covers every destination that has ever used the same location as one of theirs.
     """
     own = DestinationContract.objects.filter(destination_id__in={job.destination_id for job in jobs})
-    sharing = DestinationContract.objects.filter(location__in=own.values("location"))
-    same_name = ExportJob.objects.filter(
-        destination_id__in=sharing.values("destination_id"),
-        expected_file_name__in={job.expected_file_name for job in jobs},
-    )
+    exports = _find_exports_to(own.values_list("location", flat=True))
+    same_name = exports.filter(expected_file_name__in={job.expected_file_name for job in jobs})
     counted = same_name.values("expected_file_name").annotate(count=Count("id"))
     return {str(name) for name in counted.filter(count__gt=1).values_list("expected_file_name", flat=True)}
+
+
+def _find_exports_to(locations: Iterable[str]) -> QuerySet[ExportJob]:
+    """Return the exports of every destination that has ever used one of `locations`."""
+    contracts = DestinationContract.objects.filter(location__in=locations)
+    return ExportJob.objects.filter(destination_id__in=contracts.values("destination_id"))
 
 
 def find_standing_cancellations(job: ExportJob) -> QuerySet[CancellationRequest]:

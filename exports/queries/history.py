@@ -33,7 +33,7 @@ from exports.models import (
     TermsChange,
 )
 from exports.sql import execute
-from exports.states import CancellationOutcome, EventKind, FailureReason, Status
+from exports.states import UNFINISHED, CancellationOutcome, EventKind, FailureReason, Status
 
 _JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, Dismissal, ExportRejection, Recall)
 
@@ -192,6 +192,10 @@ class History:
     def replacement(self) -> ExportJob | None:
         """The replacement in `related` that prevents another one, or None."""
         return next((job for job in self.related if job.prevents_replacement), None)
+
+    @property
+    def has_unfinished_replacement(self) -> bool:
+        return self.replacement is not None and self.replacement.status in UNFINISHED
 
     @property
     def original(self) -> ExportJob:

@@ -14,7 +14,9 @@ from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.exports import partner_message
 from exports.admin.exports.action_page import ExportAction, render_busy
-from exports.admin.exports.banner import Banner, describe_name_conflict, write_replacement_warning
+from exports.admin.exports.banner.explanation import describe_name_conflict
+from exports.admin.exports.banner.pages import write_replacement_warning
+from exports.admin.exports.banner.types import Banner
 from exports.admin.exports.news import describe_outcome, find_latest_news
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url

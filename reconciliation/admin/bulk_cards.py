@@ -17,7 +17,7 @@ from exports.admin.exports.urls import export_url
 from exports.queries.attention import find_undecided_exports
 from exports.queries.evidence_text import name_outcome
 from exports.queries.history import History
-from exports.states import UNFINISHED, Status
+from exports.states import Status
 from reconciliation.admin.choices import say_who_decides, warn_of_early_check
 from reconciliation.bulk_reconciliation import NOW_DISPUTED, SKIPPED, STILL_UNKNOWN
 from reconciliation.proposals import OUTCOMES, Category, Proposal
@@ -154,7 +154,7 @@ def _build_card(category: Category, exports: Sequence[ProposedExport], mark: str
 def _describe_export(category: Category, export: ProposedExport) -> FileRow:
     history = export.history
     details = [export.proposal.detail]
-    if history.replacement and history.replacement.status in UNFINISHED:
+    if history.has_unfinished_replacement:
         if OUTCOMES.get(category) is Status.COMPLETED:
             details.append("That stops its replacement, if its sending has not begun.")
         else:

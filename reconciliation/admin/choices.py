@@ -15,7 +15,7 @@ from exports.delivery.statements import find_current_statement
 from exports.models import ExportJob
 from exports.queries.delivery_case import find_standing_cancellations
 from exports.queries.evidence_text import format_actor, name_outcome
-from exports.states import UNFINISHED, Status
+from exports.states import Status
 from reconciliation.answers import SHARED_NAME, ArrivalAnswer, choose_outcome
 from reconciliation.case import AttemptCase, describe_needed_proof
 from reconciliation.corrections import is_confirmed
@@ -107,10 +107,7 @@ def describe_consequence(answer: str, case: AttemptCase, outcome: Status | None,
 
 
 def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None, who_decides: str) -> Iterator[str]:
-    job = case.job
-    replacement = case.history.replacement
-    has_running_replacement = replacement is not None and replacement.status in UNFINISHED
-    is_unknown = job.status == Status.OUTCOME_UNKNOWN
+    is_unknown = case.job.status == Status.OUTCOME_UNKNOWN
 
     if outcome is None:
         yield "We save the answer."
@@ -118,9 +115,9 @@ def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None, w
         marked = name_outcome(outcome)
         yield f"We mark it as {marked}." if is_unknown else f"We mark it as {marked}, which cannot be undone."
 
-    if has_running_replacement and outcome is Status.COMPLETED:
+    if case.history.has_unfinished_replacement and outcome is Status.COMPLETED:
         yield "That stops the replacement, if its sending has not begun."
-    elif has_running_replacement:
+    elif case.history.has_unfinished_replacement:
         yield "This does not stop the replacement."
     elif outcome is None and is_unknown:
         yield "The outcome stays unknown."

@@ -10,7 +10,8 @@ from exports.access import actor_name
 from exports.admin.base import navigation
 from exports.admin.base.access import require_permission, tenant_scope
 from exports.admin.base.views import FormPage, Notice, Page, RecordType, Route
-from exports.admin.exports.banner import Banner, write_banner, write_status
+from exports.admin.exports.banner.pages import write_banner, write_status
+from exports.admin.exports.banner.types import Banner
 from exports.admin.exports.next_steps import ACTIONS, NextSteps
 from exports.admin.exports.situations import Situation, load_situation
 from exports.admin.exports.urls import export_url

@@ -12,7 +12,7 @@ from django.urls import reverse
 from exports.admin.base.colleagues import advise
 from exports.admin.base.formats import counted
 from exports.admin.base.views import AttentionItem, NamedExport
-from exports.admin.exports.banner import tell_story
+from exports.admin.exports.banner.story import tell_story
 from exports.admin.exports.bulk import BULK_ACTION_TYPES
 from exports.admin.exports.bulk_replace import is_replacement_advised
 from exports.admin.exports.next_steps import NextSteps, StepLink, Task, list_next_steps

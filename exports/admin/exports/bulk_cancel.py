@@ -9,7 +9,7 @@ from django.utils.html import format_html
 from exports.actions.request_cancellation import IN_TIME, decide
 from exports.admin.base.formats import counted
 from exports.admin.base.lists import PAGE_SIZE
-from exports.admin.exports.banner import CANNOT_TAKE_BACK, REPEAT_DELETED_CHANGES
+from exports.admin.exports.banner.phrases import CANNOT_TAKE_BACK, REPEAT_DELETED_CHANGES
 from exports.admin.exports.next_steps import list_next_steps
 from exports.admin.exports.partner_message import file_tag, find_contact, name_holder
 from exports.admin.exports.situations import Situation

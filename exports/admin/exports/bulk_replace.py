@@ -21,7 +21,8 @@ from exports.admin.base.colleagues import advise
 from exports.admin.base.formats import counted
 from exports.admin.base.forms import MAX_REASON_LENGTH, ActionForm, short_text
 from exports.admin.base.lists import PAGE_SIZE
-from exports.admin.exports.banner import say_who_cancelled_replacement, tell_story
+from exports.admin.exports.banner.explanation import say_who_cancelled_replacement
+from exports.admin.exports.banner.story import tell_story
 from exports.admin.exports.news import describe_news
 from exports.admin.exports.next_steps import NextSteps, Task
 from exports.admin.exports.partner_message import find_contact, name_holder

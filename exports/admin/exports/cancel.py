@@ -28,7 +28,9 @@ from exports.admin.base.request_ids import next_request_query, request_id_for
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
 from exports.admin.exports.action_page import ExportAction, ExportPage, render_busy
-from exports.admin.exports.banner import REPLACE_LIST_PARAMETER, Banner, describe_cancellation, write_cancel_banner
+from exports.admin.exports.banner.pages import describe_cancellation, write_cancel_banner
+from exports.admin.exports.banner.todo import REPLACE_LIST_PARAMETER
+from exports.admin.exports.banner.types import Banner
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url

@@ -16,7 +16,7 @@ from exports.admin.base.formats import format_count
 from exports.admin.base.lists import PAGE_SIZE, ConsoleAdmin, paginate
 from exports.admin.base.views import Page, Route, build_urls
 from exports.admin.exports.action_page import ACTION_ROUTES
-from exports.admin.exports.banner import tell_story
+from exports.admin.exports.banner.story import tell_story
 from exports.admin.exports.bulk import (
     BulkView,
     DownloadResultsView,

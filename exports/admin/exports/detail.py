@@ -15,7 +15,8 @@ from exports.admin.base.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.base.views import Notice, Page
 from exports.admin.contract_text import describe_column, describe_condition, describe_counts, describe_rule
 from exports.admin.exports.action_page import EXPORT, ExportPage
-from exports.admin.exports.banner import Banner, Offer, Todo, offer_correction, offer_mistake_report, write_banner
+from exports.admin.exports.banner.pages import offer_correction, offer_mistake_report, write_banner
+from exports.admin.exports.banner.types import Banner, Offer, Todo
 from exports.admin.exports.cancel import describe_own_request
 from exports.admin.exports.next_steps import ButtonAction, NextSteps, StepLink
 from exports.admin.exports.timeline import build_stages, build_timeline

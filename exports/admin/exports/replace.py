@@ -24,11 +24,9 @@ from exports.admin.base.request_ids import next_request_query, request_id_for
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
 from exports.admin.exports.action_page import ExportAction, ExportPage, render_busy
-from exports.admin.exports.banner import (
-    Banner,
-    describe_hold,
-    write_replace_banner,
-)
+from exports.admin.exports.banner.pages import write_replace_banner
+from exports.admin.exports.banner.story import describe_hold
+from exports.admin.exports.banner.types import Banner
 from exports.admin.exports.replace_form import ReplaceForm, build_form
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url

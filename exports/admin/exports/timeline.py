@@ -11,7 +11,7 @@ from django.utils.html import format_html
 from exports.actions.repeats import REPEAT_CONFIRMED
 from exports.actor_names import ActorKind
 from exports.admin.base.formats import clock_tag, format_duration, moment_tag
-from exports.admin.exports.banner import announce_duplicate, describe_progress
+from exports.admin.exports.banner.story import announce_duplicate, describe_progress
 from exports.admin.exports.news import describe_news, find_basis
 from exports.admin.exports.partner_message import name_holder
 from exports.admin.status_text import Badge, label_hold

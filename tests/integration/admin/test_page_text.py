@@ -131,7 +131,7 @@ def test_pages_about_an_export_use_none_of_the_protocols_words(
 def test_protocols_words_are_found_in_a_banner_and_not_under_technical_details(
     approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("exports.admin.exports.banner.TOO_LATE_NOW", "It was released for sending.")
+    monkeypatch.setattr("exports.admin.exports.banner.story.TOO_LATE_NOW", "It was released for sending.")
     job = delivering(approved_destination)
 
     pages = read_clerks_pages(sign_in_with_all_roles(job.tenant), job)

@@ -2,6 +2,8 @@
 
 from collections.abc import Callable
 from functools import partial
+from importlib import import_module
+from pkgutil import iter_modules
 from unittest.mock import patch
 
 import pytest
@@ -19,15 +21,15 @@ pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, datab
 
 NOT_ON_THE_PAGE = [
     # These need another team or another process. test_banner_page.py has a test for each.
-    ("_ask_and_pass_on", "step is None"),
-    ("_ask_and_pass_on", "not names"),
+    ("ask_and_pass_on", "step is None"),
+    ("ask_and_pass_on", "not names"),
     ("is_correctable", "action is None"),
     # This changes only a button's address, which test_repeated_changes.py follows.
     ("_write_repair_todo", "repair is ListRepair.REPLACE_LIST"),
     # No valid history lacks these records.
     ("_tell_cancelled", "request is None"),
     ("_say_until_when", "history.contract is None or began_at is None"),
-    ("_say_when_sending_began", "request.found_delivery_authorized_at is None"),
+    ("say_when_sending_began", "request.found_delivery_authorized_at is None"),
 ]
 
 
@@ -54,7 +56,8 @@ def find_noticed(switch: BranchSwitch, describe: Callable[[], str], *, skipped: 
 
 def test_page_of_banners_notices_each_disabled_branch(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
     switch = BranchSwitch()
-    for module in (next_steps, banner):
+    banner_modules = [import_module(f"{banner.__name__}.{module.name}") for module in iter_modules(banner.__path__)]
+    for module in (next_steps, *banner_modules):
         switch.instrument(module, monkeypatch)
     requests = sign_in_team(tenant)
 

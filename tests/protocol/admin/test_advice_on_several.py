@@ -2,7 +2,7 @@
 
 import pytest
 
-from exports.admin.exports.banner import CANNOT_TAKE_BACK
+from exports.admin.exports.banner.phrases import CANNOT_TAKE_BACK
 from exports.models import Destination, Dismissal
 from exports.support.dates import format_utc
 from tests.support import situations, transitions

@@ -46,7 +46,7 @@ def open_old_tab(member: RoleClient, path: str, choice: str) -> Any:
     member.post("/admin/tenant/", {"_tenant": "" if choice == ALL else Tenant.objects.get(name=choice).id})
     page = member.get(path)
     assert read_sidebar(page) == choice
-    member.get(ATTENTION, {"_tenant": Tenant.objects.get(name="Birch").id}, follow=True)
+    member.get(ATTENTION, {"_tenant": str(Tenant.objects.get(name="Birch").id)}, follow=True)
     return page
 
 

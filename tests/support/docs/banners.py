@@ -10,15 +10,14 @@ from django.http import HttpRequest
 from django.utils.html import strip_tags
 
 from exports.admin.base.buttons import Button
-from exports.admin.exports.banner import (
-    Banner,
-    Todo,
+from exports.admin.exports.banner.pages import (
     describe_cancellation,
-    tell_story,
     write_banner,
     write_cancel_banner,
     write_replace_banner,
 )
+from exports.admin.exports.banner.story import tell_story
+from exports.admin.exports.banner.types import Banner, Todo
 from exports.admin.exports.detail import arrange_other_steps
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation

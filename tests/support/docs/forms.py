@@ -14,7 +14,7 @@ from django.http import HttpRequest
 from exports.admin.base.buttons import CopyButton
 from exports.admin.base.views import AttentionItem
 from exports.admin.exports import attention_rows
-from exports.admin.exports.banner import Banner
+from exports.admin.exports.banner.types import Banner
 from exports.admin.exports.bulk_cancel import group_by_prospect
 from exports.admin.exports.bulk_replace import BulkReplaceForm, plan_replacements
 from exports.admin.exports.next_steps import NextSteps
