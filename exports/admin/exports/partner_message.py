@@ -87,10 +87,11 @@ def list_questions(history: History) -> list[str]:
     when = describe_sending_time(history.job)
     if history.job.destination.traits.stores_files:
         return [format_html("Did you download {}, prepared {}?", file_tag(history), when)]
-    questions = [format_html("Did you receive {}, sent {}?", file_tag(history), when), describe_lookalike(history)]
-    if history.control_file_names:
+    arrival = format_html("Did you receive {}, sent {}?", file_tag(history), when)
+    questions = [arrival, describe_lookalike(history), CHECK_THE_LOG]
+    if history.control_file_names:  # Last, so that "it" in the question about the log means the data file.
         questions.append(format_html("Did you also receive {}?", name_control_files(history)))
-    return list(filter(None, (*questions, CHECK_THE_LOG)))
+    return list(filter(None, questions))
 
 
 def write_arrival_email(history: History) -> str:

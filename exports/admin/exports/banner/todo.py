@@ -371,9 +371,10 @@ def _assign_marking(steps: NextSteps, unknown: History) -> str:
     deed = f"mark {subject} as delivered"
     if are_control_files_in_doubt(load_case(unknown.job)):
         question = ask_partner(unknown, format_html("whether they received {}", name_control_files(unknown)))
-        sentence = join_sentences(question, _assign(steps, deed, "If they have its control file too,"))
-    else:
-        sentence = _assign(steps, deed, "Their answer is saved, so")
+        marking = _assign(steps, deed, "If they have its control file too,")
+        return join_sentences(question, marking, _assign(steps, "record their answer", "If not,"))
+
+    sentence = _assign(steps, deed, "Their answer is saved, so")
     if situation.stoppable_replacement:
         return join_sentences(sentence, "That stops the replacement, if its sending has not begun.")
     return sentence
