@@ -5,17 +5,32 @@ import atexit
 import gc
 import os
 import sys
+from traceback import print_exc
 from types import TracebackType
+from typing import NoReturn
 
-import django
-from django.conf import settings
-from django.core.exceptions import ImproperlyConfigured
-from django.core.management import call_command, execute_from_command_line
+try:
+    import django
+    import psycopg
+    from django.conf import settings
+    from django.core.exceptions import ImproperlyConfigured
+    from django.core.management import call_command, execute_from_command_line
+    from django.db import OperationalError, connection
 
-from config.env import read_environment
-from config.local_installation import use_local_installation
-from config.management.commands import version
-from config.processes import EXIT_MISCONFIGURED
+    from config.env import read_environment
+    from config.local_installation import use_local_installation
+    from config.management.commands import version
+    from config.processes import EXIT_MISCONFIGURED
+except ModuleNotFoundError as error:
+    if "--traceback" in sys.argv:
+        raise
+    sys.exit(
+        f"{error} in {sys.executable}.\n"
+        "Activate the virtual environment with `. .venv/bin/activate`. If there is none yet, run `make install` first."
+    )
+
+EXIT_NOT_CHECKED = 4
+"""The exit status of `audit_exports` after an error, because its status 1 means that it has found a violation."""
 
 ROLE_OF_COMMAND = {
     "setup": "owner",
@@ -51,6 +66,21 @@ CHECKED_COMMANDS = {
     *(command for command, role in ROLE_OF_COMMAND.items() if role != "owner"),
 }
 
+OTHER_DATABASE_COMMANDS = {
+    "migrate",
+    "showmigrations",
+    "sqlmigrate",
+    "dbshell",
+    "dumpdata",
+    "loaddata",
+    "flush",
+    "inspectdb",
+    "clearsessions",
+    "reencrypt_credentials",
+    "seed_demo",
+}
+"""Commands that need a database, but skip the startup checks, which refuse the table owner and an outdated schema."""
+
 
 def load_application(command: str) -> None:
     """Prepare the application to run a management command.
@@ -64,9 +94,45 @@ def load_application(command: str) -> None:
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings.base")
     os.environ.setdefault("EXPORT_ROLE", ROLE_OF_COMMAND.get(command, "api"))
     read_environment()  # Django would hide invalid settings behind "Unknown command".
-    if command in CHECKED_COMMANDS and not {"-h", "--help"} & set(sys.argv):
+    if {"-h", "--help"} & set(sys.argv):
+        return
+
+    if command in CHECKED_COMMANDS:
         django.setup()
         startup.check("web" if command == "runserver" else command)
+    elif command in OTHER_DATABASE_COMMANDS:
+        startup.require_database(command)
+
+    if command == "runserver" and "RUN_MAIN" not in os.environ:  # Django's reloader sets it for its child processes.
+        connection.ensure_connection()  # Otherwise it would fail in a thread, and the command would hang.
+        connection.close()
+        sys.stderr.write(
+            "runserver serves only the console and the API. Exports stay queued unless the other processes run too.\n"
+            "Start them all with `manage.py serve`, or use `make dev` for a demo whose console reloads.\n"
+        )
+
+
+def explain_database_error(error: OperationalError | psycopg.OperationalError) -> str:
+    """Return the server's reason, without passwords or contacts, and what to do."""
+    from exports.support.server_errors import describe_server_error  # noqa: PLC0415 - launchers do not need the memory
+
+    reason = describe_server_error(error)["detail"]
+    cause = error.__cause__ or error
+    if isinstance(cause, psycopg.Error) and cause.pgconn:  # Only a failed attempt to connect has one.
+        return (
+            f"Cannot connect to the database: {reason}\n"
+            "Check that PostgreSQL is running. For a new database, run `manage.py setup`, which creates its roles.\n"
+            "Otherwise, use the installation's own MASTER_SECRET, from which their passwords are derived."
+        )
+    return f"Database error: {reason}\nCheck the database server and its address, and run the command again."
+
+
+def fail(message: str, status: int) -> NoReturn:
+    """Exit with a message in place of the current exception's traceback, or below it with `--traceback`."""
+    if "--traceback" in sys.argv:
+        print_exc()
+    sys.stderr.write(f"{message}\n")
+    sys.exit(status)
 
 
 def report_uncaught(kind: type[BaseException], error: BaseException, traceback: TracebackType | None) -> None:
@@ -81,10 +147,15 @@ def report_uncaught(kind: type[BaseException], error: BaseException, traceback: 
 
 
 def main() -> None:
-    """Run the command. Configuration errors and Ctrl-C are reported without a traceback."""
+    """Run the command. Invalid settings, missing packages, outages and Ctrl-C are reported without a traceback."""
     sys.excepthook = report_uncaught
     atexit.register(gc.freeze)  # Skips the final garbage collection, which takes longer than most commands.
     command = sys.argv[1] if len(sys.argv) > 1 else "help"
+    if command == "test":  # Django's runner would find no tests, and report success.
+        sys.exit("The tests use pytest. Run `make test`, or `pytest` after installing requirements/dev.txt.")
+
+    # An outage must not end in EXIT_MISCONFIGURED, on which `serve` stops every process.
+    error_status = EXIT_NOT_CHECKED if command == "audit_exports" else 1
     try:
         if command in {"version", "--version"}:  # Django would print its own.
             call_command(version.Command())
@@ -95,8 +166,15 @@ def main() -> None:
             load_application(command)
         execute_from_command_line(sys.argv)
     except ImproperlyConfigured as error:
-        sys.stderr.write(f"{error}\nSee docs/guides/install.md for how to start and configure an installation.\n")
-        sys.exit(EXIT_MISCONFIGURED)
+        fail(f"{error}\nSee docs/guides/install.md for how to start and configure an installation.", EXIT_MISCONFIGURED)
+    except ModuleNotFoundError as error:
+        advice = "If that is a dependency, run `pip install -r requirements/dev.txt`, or `make install` for .venv."
+        fail(f"{error} in {sys.executable}.\n{advice} `--traceback` shows what imports it.", error_status)
+    except (OperationalError, psycopg.OperationalError) as error:
+        fail(explain_database_error(error), error_status)
+    except Exception:  # noqa: BLE001 - as Python reports it, but with the command's own status
+        print_exc()
+        sys.exit(error_status)
 
 
 if __name__ == "__main__":

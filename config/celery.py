@@ -51,6 +51,8 @@ PING = "exports.ping"
 HEARTBEATS_PER_PING = 3
 
 logger = logging.getLogger(__name__)
+
+startup.load_settings("celery")
 app = Celery("contact-exports")
 
 

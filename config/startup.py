@@ -11,10 +11,11 @@ import logging
 import os
 import sys
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NoReturn
 
 import psycopg
 from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
@@ -49,8 +50,21 @@ def check(process: str) -> None:
         if "reconciliation" in settings.DATABASES:
             problems += _check_connection(process, "reconciliation", "reconciler")
     if problems:
-        _report(process, problems)
-        sys.exit(EXIT_MISCONFIGURED)
+        _refuse(process, problems)
+
+
+def load_settings(process: str) -> None:
+    """Exit as `check()` does if a variable is invalid. Celery and gunicorn would print that below a traceback."""
+    try:
+        _ = settings.INSTALLED_APPS  # The first access loads them.
+    except ImproperlyConfigured as error:
+        _refuse(process, [str(error)])
+
+
+def require_database(command: str) -> None:
+    """Exit as `check()` does if no database is configured. This does not connect, and accepts any role."""
+    if not settings.ROLE_DATABASE_URLS[settings.EXPORT_ROLE]:
+        _refuse(command, [_explain_missing_database(settings.EXPORT_ROLE)])
 
 
 def freeze_gc(*, runs_imports: bool = False) -> None:
@@ -62,6 +76,11 @@ def freeze_gc(*, runs_imports: bool = False) -> None:
     """
     gc.freeze()
     gc.set_threshold(150_000 if runs_imports else 20_000)
+
+
+def _refuse(process: str, problems: list[str]) -> NoReturn:
+    _report(process, problems)
+    sys.exit(EXIT_MISCONFIGURED)
 
 
 def _report(process: str, problems: list[str]) -> None:
@@ -108,14 +127,16 @@ def _find_web_problems(*, is_public: bool) -> Iterator[str]:
         yield "EXPORT_SECOND_FACTOR may only be off while PUBLIC_URL and ALLOWED_HOSTS are loopback addresses."
 
 
+def _explain_missing_database(role: str) -> str:
+    return (
+        "No database is configured. Start `make run` (and set RUN_DIR if it uses another directory), "
+        f"or set DATABASE_URL or {URL_VARIABLE[role]}."
+    )
+
+
 def _check_connection(process: str, alias: str, role: str) -> list[str]:
     if not settings.ROLE_DATABASE_URLS[role]:
-        return [
-            (
-                "No database is configured. Start `make run` (and set RUN_DIR if it uses another directory), "
-                f"or set DATABASE_URL or {URL_VARIABLE[role]}."
-            )
-        ]
+        return [_explain_missing_database(role)]
     if role == "owner":
         return ["Only migrations may log in as exports_owner."]
     user = settings.DATABASES[alias]["USER"]

@@ -7,9 +7,12 @@ os.environ.setdefault("EXPORT_ROLE", "api")
 
 from django.core.wsgi import get_wsgi_application
 
+from config import startup
+
+startup.load_settings("web")
 application = get_wsgi_application()
 
-from config import startup, urls  # noqa: E402, F401 - requires loaded apps; urls preloads every view
+from config import urls  # noqa: E402, F401 - requires loaded apps; preloads every view
 from exports.background.heartbeats import start_web_heartbeat  # noqa: E402 - requires loaded apps
 
 startup.check("web")
