@@ -31,7 +31,7 @@ help:
 	@echo "make bench         Run the benchmarks (PART=... selects parts, ARGS=--help lists options)"
 	@echo "make docs          Build the documentation in site/"
 	@echo "make pictures      Regenerate the documentation's screenshots (needs Chromium)"
-	@echo "make release-data  Pin the migrations, and keep a sample database for upgrade tests"
+	@echo "make release-data  If there are new migrations, pin them and keep a sample database for upgrade tests"
 	@echo "make format        Sort the imports and format the code"
 	@echo "make lint          Check formatting, style, types, imports, templates, migrations and deployment settings"
 	@echo "make install       Create or update .venv (BASE_PYTHON=... selects the interpreter)"
@@ -139,5 +139,5 @@ clean:
 		$(PYTHON) -c "import config.embedded.directory" 2>/dev/null || sh requirements/install.sh base demo; \
 		$(PYTHON) -m config.embedded.directory "$$directory"; \
 	done
-	@rm -rf .venv .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis test-artifacts bench-results site
+	@rm -rf .venv .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis test-artifacts bench-results site build *.egg-info
 	@find config exports reconciliation tests -name __pycache__ -prune -exec rm -rf {} +

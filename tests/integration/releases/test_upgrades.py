@@ -59,7 +59,10 @@ from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-RELEASED = re.findall(r"^## (\S+) - \d{4}-\d\d-\d\d$", (PROJECT / "CHANGELOG.md").read_text(), re.MULTILINE)
+CHANGELOG = (PROJECT / "CHANGELOG.md").read_text()
+RELEASED = re.findall(r"^## (\S+) - \d{4}-\d\d-\d\d$", CHANGELOG, re.MULTILINE)
+DUMPED = sorted(dump.stem for dump in dumps.RELEASES.glob("*.sql"))
+"""A release that changes no migration and no stored format is covered by the dump before it."""
 
 EXPECTED_FILES = [
     "external_id,email\nann,ann@example.org\n",  # the queued export of those in Berlin
@@ -165,7 +168,7 @@ def _check_that_the_past_is_not_reported() -> None:
 def test_database_of_this_version_can_be_recorded(
     stack: Stack, admin_url: str, local_worker: LocalWorker, tmp_path: Path
 ) -> None:
-    """`make release-data` runs this test, and keeps the dump."""
+    """`make release-data` runs this test, and keeps the dump if the release needs one."""
     account = dumps.add_account(stack)
     create_sample(account, local_worker)
     run_as("worker", number_events)  # No migration does that for this version.
@@ -176,15 +179,24 @@ def test_database_of_this_version_can_be_recorded(
 
     check_upgrade(admin_url, account, dump)
 
-    if os.environ.get("EXPORT_TEST_RECORD_RELEASE"):
+    if os.environ.get("EXPORT_TEST_RECORD_RELEASE") and dumps.has_unpinned_migrations():
         assert __version__ not in RELEASED, "This version is released. Set the next one in exports/__init__.py."
-        assert not dumps.CHECKSUMS.exists() or dumps.find_changed_migrations() == []
-        dumps.RELEASES.mkdir(exist_ok=True)
+        assert dumps.find_changed_migrations() == []
         shutil.copy(dump, dumps.RELEASES)
         dumps.CHECKSUMS.write_text("\n".join(dumps.list_checksums()) + "\n")
 
 
-@pytest.mark.parametrize("version", RELEASED)
+def test_release_with_a_new_migration_has_a_dump() -> None:
+    is_in_development = re.search(r"^## .*Unreleased", CHANGELOG, re.MULTILINE) is not None
+    latest = next(version for version in RELEASED if version in DUMPED)
+    dump = (dumps.RELEASES / f"{latest}.sql").read_text(encoding="utf-8")
+
+    missing = [file.stem for file in PROJECT.glob("*/migrations/[0-9]*.py") if f"'{file.stem}'" not in dump]
+
+    assert is_in_development or not missing, "Begin an Unreleased section in the changelog, or run `make release-data`."
+
+
+@pytest.mark.parametrize("version", DUMPED)
 def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_url: str, version: str) -> None:
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
 
