@@ -164,7 +164,7 @@ def refresh_item_count(request: HttpRequest) -> str:
     """
     count = count_items(request)
     text = format_count(count, MAX_UNDECIDED) if count else ""
-    cache.set(_get_cache_key(request), {get_tenant_choice(request): text}, COUNT_CACHE_SECONDS)
+    cache.set(_get_cache_key(request), (get_tenant_choice(request), text), COUNT_CACHE_SECONDS)
     return text
 
 
@@ -174,8 +174,8 @@ def get_cached_item_count(request: HttpRequest) -> str | None:
     Counting the items takes longer than rendering a typical page. If the count is not cached, most pages
     are therefore rendered without it. The browser then fetches the count from `CountView`.
     """
-    text_by_choice: dict[str, str] = cache.get(_get_cache_key(request), {})
-    return text_by_choice.get(get_tenant_choice(request))
+    choice, text = cache.get(_get_cache_key(request), (None, None))
+    return str(text) if choice == get_tenant_choice(request) else None
 
 
 class CountView(Page[Any]):

@@ -186,7 +186,8 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 def _find_by_start_of_key(start: str, scope: TenantScope) -> set[UUID]:
     """Return the originals whose delivery key is a UUID that has `start` as its first group."""
     # LIKE can use the primary key only under the collation "C", so a range narrows the search. The database chooses
-    # its end, because "f" is not the last digit everywhere: Danish sorts "aa" after it.
+    # its end, because "f" is not the last digit everywhere: Danish sorts "aa" after it. Six digits sort after any
+    # second group, which has four.
     end = Greatest(*(Value(f"{start}-{digit * 6}") for digit in "0123456789abcdef"))
     rows = Delivery.objects.filter(delivery_key__range=(start, end), delivery_key__startswith=start)
     return set(_filter_by_tenant(rows, scope).values_list("original_job_id", flat=True)[:MAX_MATCHES])

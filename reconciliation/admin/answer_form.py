@@ -154,7 +154,9 @@ class AnswerForm(ActionForm):
         if case.open_answer:
             self.initial.update(_fill_in(case.open_answer))
         if self.initial.get("statement") is ArrivalAnswer.RECEIVED and are_control_files_in_doubt(case.delivery):
-            del self.initial["statement"]  # That choice would say more than the saved yes does.
+            # That choice says more than the saved yes does, so it is a new answer, with a source of its own.
+            del self.initial["statement"]
+            del self.initial["evidence_ref"]
 
         fields: dict[str, Any] = self.fields
         # An answer that decides nothing is still worth saving after a colleague has corrected the record.
@@ -367,7 +369,7 @@ class AnswerForm(ActionForm):
     def clean(self) -> None:
         values = self.cleaned_data
         records = self._list_records(self.answer)
-        # The values that were filled in from a saved answer stay on record, so another answer loses nothing.
+        # The values that were filled in from a saved answer stay on record, so nobody has to clear them.
         describes_file = any(values.get(name) not in {None, self.initial.get(name)} for name in COMPARED)
         if describes_file and self.answer not in HAS_FILE:
             self.add_error(None, "Select that they received it, or clear the name, size and SHA-256 of their file.")

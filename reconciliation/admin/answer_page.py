@@ -44,7 +44,7 @@ PROOFS: Final = {
     Status.COMPLETED: "Our records prove that it arrived.",
     Status.FAILED: "Our records prove that it did not arrive.",
 }
-ONLY_DATA_FILE: Final = "Our records prove that the file arrived, but not that its control file did."
+ONLY_DATA_FILE: Final = "Their size or checksum matches the file, but says nothing about its control file."
 
 
 class AnswerPage(ExportAction):

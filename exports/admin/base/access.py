@@ -109,7 +109,7 @@ def selected_tenant(request: HttpRequest) -> Tenant | None:
 
 def _read_page_choice(request: HttpRequest) -> str | None:
     if TENANT_FIELD in request.POST:
-        return request.POST.get(TENANT_FIELD) or ALL_TENANTS
+        return request.POST.get(TENANT_FIELD) or ALL_TENANTS  # The switcher posts an empty value for it.
     return request.headers.get(TENANT_HEADER) or request.GET.get(PAGE_TENANT_PARAMETER)
 
 

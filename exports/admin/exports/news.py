@@ -3,6 +3,7 @@
 The banner, the timeline and the pages that ask the partner all say it in these sentences.
 """
 
+from itertools import takewhile
 from typing import NamedTuple, assert_never
 
 from django.utils.html import format_html
@@ -10,7 +11,7 @@ from django.utils.html import format_html
 from exports.admin.base.formats import moment_tag
 from exports.admin.exports.partner_message import name_holder
 from exports.delivery import evidence
-from exports.delivery.statements import describe_differences
+from exports.delivery.statements import describe_differences, find_current_statement
 from exports.models import ExportAttemptEvent
 from exports.queries import evidence_text
 from exports.queries.delivery_case import read_expected_file
@@ -122,12 +123,23 @@ def _describe_report(
         case evidence.PartnerStatement():
             return News(f"{partner} says that it arrived")
         case evidence.Document(is_partner_answer=True):
-            return News(f"{partner} could not tell whether it arrived")
+            return _describe_doubt(record, history)
         case evidence.Document():
             return News(f"Note{quote(record.note)}")
         case evidence.AccessRevoked():
             return News("The password or key that we used was reported as blocked")
     assert_never(record)
+
+
+def _describe_doubt(answer: evidence.Document, history: History) -> News:
+    """Keep an earlier yes in view if the doubt may be only about the control file. It warns of a second file."""
+    partner = name_holder(history.job)
+    earlier_records = list(takewhile(lambda record: record is not answer, history.attempt_evidence))
+    earlier = find_current_statement(earlier_records)
+    if earlier and earlier.received and history.control_file_names:
+        reminder = f"They said earlier that they have a data file (“{earlier.reference}”)."
+        return News(f"{partner} could not tell whether all of it arrived", detail=reminder)
+    return News(f"{partner} could not tell whether it arrived")
 
 
 def _describe_sighting(seen: evidence.StatResult, history: History) -> News | None:

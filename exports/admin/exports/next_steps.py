@@ -157,19 +157,23 @@ class NextSteps:
             return None
 
         # Marking the original as delivered stops the replacement, and settles the record in the same step.
-        # With a control file, the partner may have to be asked first, and the replacement would not wait for that.
-        original = situation.original
-        if original.has_clear_yes and not original.history.control_file_names and not situation.late_cancellation:
-            marking = self._advise_on_unknown(original)
+        if situation.original.has_clear_yes and not situation.late_cancellation:
+            marking = self._advise_on_unknown(situation.original)
             if marking.step:
                 return marking
+        return self._advise_cancellation(replacement)
 
+    def _advise_cancellation(self, replacement: Situation) -> Advice:
         cancel = NextSteps(self.request, replacement).offer("cancel")
         step = StepLink("Cancel the replacement", cancel.url) if cancel else None
         return Advice(Task.CANCEL_REPLACEMENT, step)
 
     def _advise_on_unknown(self, unknown: Situation) -> Advice:
         """Advise on this export or its original. Nobody is told to ask again about a file that has a yes."""
+        replacement = unknown.stoppable_replacement
+        if replacement and unknown.has_clear_yes and unknown.is_control_file_in_doubt:
+            return self._advise_cancellation(replacement)  # It would not wait while the partner is asked.
+
         if unknown is self.situation:
             step = self.offer("reconcile")
         else:

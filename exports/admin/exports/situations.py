@@ -21,12 +21,13 @@ from exports.admin.status_text import (
 )
 from exports.contracts import name_patterns
 from exports.contracts.versions import read_contract
+from exports.delivery.control_files import are_control_files_in_doubt
 from exports.delivery.evidence import Found, PartnerStatement
 from exports.delivery.facts import is_same_file
 from exports.delivery.statements import disputes_delivery, find_current_statement
 from exports.models import AttemptProgress, CancellationRequest, DuplicateState, ExportJob
 from exports.queries.attention import find_open_recall, is_dismissed
-from exports.queries.delivery_case import read_expected_file
+from exports.queries.delivery_case import load_case, read_expected_file
 from exports.queries.deltas import find_repeating_exports
 from exports.queries.duplicates import Duplicate, find_duplicate
 from exports.queries.evidence_text import find_contradiction, find_partner_answer, is_user_decision
@@ -135,12 +136,17 @@ class Situation:
 
     @property
     def has_clear_yes(self) -> bool:
-        """Whether the partner's latest answer is that the whole delivery arrived, and differs in nothing."""
+        """Whether the partner's latest answer is that the file arrived, and names nothing as missing or different."""
         answer = find_partner_answer(self.history)
         sent = read_expected_file(self.job)
         if not isinstance(answer, PartnerStatement) or sent is None:
             return False
         return not answer.lacks_control_files and not disputes_delivery(answer, sent)
+
+    @property
+    def is_control_file_in_doubt(self) -> bool:
+        """See `are_control_files_in_doubt()`. With control files, this takes queries."""
+        return bool(self.history.control_file_names) and are_control_files_in_doubt(load_case(self.job))
 
     @property
     def duplicate(self) -> Duplicate | None:

@@ -20,7 +20,7 @@ from tests.support.console.pages import (
     text_of,
 )
 from tests.support.constants import ALIASES
-from tests.support.factories import ExportFactory, MembershipFactory, TenantFactory
+from tests.support.factories import DestinationFactory, ExportFactory, MembershipFactory, TenantFactory
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -144,6 +144,14 @@ def test_form_adds_its_record_to_the_shown_organization(member: RoleClient) -> N
     member.post(path, fields_of(page) | {"key": "pet", "label": "Pet", "type": "text"})
 
     assert ContactField.objects.get(key="pet").tenant.name == "Alder"
+
+
+@pytest.mark.parametrize("path", [f"{EXPORTS}start/", "/admin/exports/schedule/add/"])
+def test_form_comes_back_under_the_shown_organization(member: RoleClient, path: str) -> None:
+    DestinationFactory.create(tenant=Tenant.objects.get(name="Alder"), approved=True)
+    page = open_old_tab(member, path, "Alder")
+
+    assert read_sidebar(member.post(path, fields_of(page) | {"edit": "restore"})) == "Alder"
 
 
 def test_page_about_one_export_acts_on_it_under_any_choice(member: RoleClient) -> None:

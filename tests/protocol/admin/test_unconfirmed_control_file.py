@@ -5,6 +5,7 @@ from collections.abc import Callable
 import pytest
 
 from config.dev.partner import PartnerAccount
+from exports.access import APPROVERS
 from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import Reply
 from exports.models import ExportJob, Tenant
@@ -13,7 +14,7 @@ from reconciliation.polling import poll_due_destinations
 from tests.support import situations, transitions
 from tests.support.console.banners import fetch_banner, give_answer, read_choice
 from tests.support.console.bulk_reconciliation import confirm, format_sha256sum, list_names, open_form, preview
-from tests.support.console.pages import fields_of, text_of
+from tests.support.console.pages import fields_of, sign_in_as, text_of
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.queries import reload
 from tests.support.roles import RoleClient, run_as
@@ -52,6 +53,7 @@ def test_pages_ask_about_the_control_file_and_preselect_nothing(staff: RoleClien
     assert "They received it, and its control file" in text_of(form)
     assert "Our records prove that it arrived" not in text_of(form)
     assert "statement" not in fields_of(form)
+    assert fields_of(form)["evidence_ref"] == ""
 
 
 def test_main_button_without_a_choice_decides_nothing(staff: RoleClient, job: ExportJob) -> None:
@@ -68,16 +70,31 @@ def test_main_button_without_a_choice_decides_nothing(staff: RoleClient, job: Ex
 def test_each_answer_is_accepted_and_only_a_yes_about_both_files_decides(
     staff: RoleClient, job: ExportJob, answer: str, status: Status
 ) -> None:
-    assert give_answer(staff, export_url(job.id, "reconcile"), statement=answer).status_code == 302
+    response = give_answer(staff, export_url(job.id, "reconcile"), statement=answer, evidence_ref="Pia by phone")
 
+    assert response.status_code == 302
     assert reload(job).status == status
+
+
+def test_replace_still_warns_of_the_yes_after_they_are_not_sure(staff: RoleClient, job: ExportJob) -> None:
+    give_answer(staff, export_url(job.id, "reconcile"), statement="unsure", evidence_ref="Pia by phone")
+
+    page = sign_in_as(APPROVERS, job.tenant).get(export_url(job.id, "replace"))
+
+    assert "They said earlier that they have a data file (“Pia by email”)." in text_of(page)
+
+
+def test_waiting_replacement_is_cancelled_before_the_partner_is_asked(staff: RoleClient, job: ExportJob) -> None:
+    situations.add_replacement(job)
+
+    assert fetch_banner(staff, job).endswith("so cancel the replacement.")
 
 
 def test_control_file_is_delivered_and_our_records_are_then_enough(
     staff: RoleClient, job: ExportJob, recipient: Recipient
 ) -> None:
     url = export_url(job.id, "reconcile")
-    give_answer(staff, url, statement="incomplete")
+    give_answer(staff, url, statement="incomplete", evidence_ref="Pia by phone")
 
     run_as("acknowledger", poll_due_destinations)
 

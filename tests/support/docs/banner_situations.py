@@ -366,6 +366,11 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             partial(start_under, terms=CONTROL_FILE, unknown=True),
             save_yes,
         ],
+        "They are not sure of that control file": [
+            partial(start_under, terms=CONTROL_FILE, unknown=True),
+            save_yes,
+            save_cannot_tell,
+        ],
         "Their checksum proves only the data file": [
             partial(start_under, terms=CONTROL_FILE, publish_timed_out=True),
             partial(save_yes, sha256=SHA256.hex()),

@@ -25,10 +25,8 @@ from exports.admin.exports.partner_message import describe_lookalike, file_tag, 
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.delivery import evidence
-from exports.delivery.control_files import are_control_files_in_doubt
 from exports.models import CancellationRequest, DuplicateState, ExportJob, RecallState
 from exports.queries import evidence_text
-from exports.queries.delivery_case import load_case
 from exports.queries.deltas import ListRepair, choose_list_repair, find_next_run, is_paused
 from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import format_actor
@@ -102,7 +100,7 @@ def write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch pe
         case Task.RECONCILE | Task.ASK_ABOUT_FOUND_FILE:
             return ask_and_pass_on(steps, history, advice.step)
         case Task.MARK_AS_DELIVERED:
-            return Todo(_assign_marking(steps, history), buttons)
+            return Todo(_assign_marking(steps, advice.subject or situation), buttons)
         case Task.RECONCILE_EARLIER_EXPORT:
             return Todo("An earlier export of this mailing may have arrived, so have that reconciled first.", buttons)
         case Task.CORRECT:
@@ -365,12 +363,13 @@ def _delegate(steps: NextSteps, permissions: tuple[str, ...], deed: str, opening
     return f"Nobody in the team can {deed}. {ADD_AN_OWNER}"
 
 
-def _assign_marking(steps: NextSteps, unknown: History) -> str:
+def _assign_marking(steps: NextSteps, unknown: Situation) -> str:
     situation = steps.situation
-    subject = "it" if unknown is situation.history else "the first file"
+    subject = "it" if unknown is situation else "the first file"
     deed = f"mark {subject} as delivered"
-    if are_control_files_in_doubt(load_case(unknown.job)):
-        question = ask_partner(unknown, format_html("whether they received {}", name_control_files(unknown)))
+    if unknown.is_control_file_in_doubt:
+        history = unknown.history
+        question = ask_partner(history, format_html("whether they received {}", name_control_files(history)))
         marking = _assign(steps, deed, "If they have its control file too,")
         return join_sentences(question, marking, _assign(steps, "record their answer", "If not,"))
 
