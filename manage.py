@@ -9,6 +9,18 @@ from traceback import print_exc
 from types import TracebackType
 from typing import NoReturn
 
+EXIT_FAILED = 4 if sys.argv[1:2] == ["audit_exports"] else 1
+"""The exit status after an error. For `audit_exports`, status 1 means that it has found a violation."""
+
+
+def fail(message: str, status: int = EXIT_FAILED) -> NoReturn:
+    """Exit with a message in place of the current exception's traceback, or below it with `--traceback`."""
+    if "--traceback" in sys.argv:
+        print_exc()
+    sys.stderr.write(f"{message}\n")
+    sys.exit(status)
+
+
 try:
     import django
     import psycopg
@@ -22,15 +34,10 @@ try:
     from config.management.commands import version
     from config.processes import EXIT_MISCONFIGURED
 except ModuleNotFoundError as error:
-    if "--traceback" in sys.argv:
-        raise
-    sys.exit(
+    fail(
         f"{error} in {sys.executable}.\n"
         "Activate the virtual environment with `. .venv/bin/activate`. If there is none yet, run `make install` first."
     )
-
-EXIT_NOT_CHECKED = 4
-"""The exit status of `audit_exports` after an error, because its status 1 means that it has found a violation."""
 
 ROLE_OF_COMMAND = {
     "setup": "owner",
@@ -118,21 +125,13 @@ def explain_database_error(error: OperationalError | psycopg.OperationalError) -
 
     reason = describe_server_error(error)["detail"]
     cause = error.__cause__ or error
-    if isinstance(cause, psycopg.Error) and cause.pgconn:  # Only a failed attempt to connect has one.
+    if isinstance(cause, psycopg.Error) and cause.pgconn:  # The connection or the login was refused.
         return (
             f"Cannot connect to the database: {reason}\n"
-            "Check that PostgreSQL is running. For a new database, run `manage.py setup`, which creates its roles.\n"
-            "Otherwise, use the installation's own MASTER_SECRET, from which their passwords are derived."
+            "If PostgreSQL is down, start it. If the database is new, run `manage.py setup` to create its roles.\n"
+            "If an existing one refuses the password, use the installation's own MASTER_SECRET."
         )
     return f"Database error: {reason}\nCheck the database server and its address, and run the command again."
-
-
-def fail(message: str, status: int) -> NoReturn:
-    """Exit with a message in place of the current exception's traceback, or below it with `--traceback`."""
-    if "--traceback" in sys.argv:
-        print_exc()
-    sys.stderr.write(f"{message}\n")
-    sys.exit(status)
 
 
 def report_uncaught(kind: type[BaseException], error: BaseException, traceback: TracebackType | None) -> None:
@@ -154,8 +153,6 @@ def main() -> None:
     if command == "test":  # Django's runner would find no tests, and report success.
         sys.exit("The tests use pytest. Run `make test`, or `pytest` after installing requirements/dev.txt.")
 
-    # An outage must not end in EXIT_MISCONFIGURED, on which `serve` stops every process.
-    error_status = EXIT_NOT_CHECKED if command == "audit_exports" else 1
     try:
         if command in {"version", "--version"}:  # Django would print its own.
             call_command(version.Command())
@@ -169,12 +166,12 @@ def main() -> None:
         fail(f"{error}\nSee docs/guides/install.md for how to start and configure an installation.", EXIT_MISCONFIGURED)
     except ModuleNotFoundError as error:
         advice = "If that is a dependency, run `pip install -r requirements/dev.txt`, or `make install` for .venv."
-        fail(f"{error} in {sys.executable}.\n{advice} `--traceback` shows what imports it.", error_status)
+        fail(f"{error} in {sys.executable}.\n{advice} `--traceback` shows what imports it.")
     except (OperationalError, psycopg.OperationalError) as error:
-        fail(explain_database_error(error), error_status)
+        fail(explain_database_error(error))  # Not with EXIT_MISCONFIGURED, on which `serve` stops every process.
     except Exception:  # noqa: BLE001 - as Python reports it, but with the command's own status
         print_exc()
-        sys.exit(error_status)
+        sys.exit(EXIT_FAILED)
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 import sys
 from argparse import ArgumentParser
 from contextlib import nullcontext
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +26,9 @@ class Command(StandaloneCommand):
 
     def handle(self, *_: Any, directory: Path, once: bool, reload: bool, **__: Any) -> None:
         """Run the demo. Exit with status 1 if it cannot start or a sample export has an unexpected outcome."""
+        if find_spec("moto") is None:  # `make run` does not install it, and only a child process imports it.
+            raise CommandError("The demo needs moto. Use `make demo`, or run `pip install -r requirements/dev.txt`.")
+
         handle_stop_signals()
         try:
             with nullcontext() if directory.exists() else warm_up():

@@ -18,6 +18,7 @@ NO_DATABASE = "No database is configured"
 REFUSED = "Connection refused"
 BOTH_REMEDIES = ("password authentication failed", "`manage.py setup`", "own MASTER_SECRET")
 WITH_ONLY_BASE = "-c 'import sys, manage; sys.modules.update(psutil=None, asyncssh=None); manage.main()'"
+WITHOUT_MOTO = "-c 'import sys, manage; sys.modules.update(moto=None); manage.main()'"
 TIME_OUT = "import django.db; django.db.connection.cursor().execute('SET statement_timeout = 1; SELECT pg_sleep(9)')"
 
 
@@ -41,9 +42,10 @@ def environments(admin_url: str, tmp_path: Path) -> dict[str, dict[str, str]]:
     ("state", "typed", "status", "phrases"),
     [
         ("nothing", "manage.py test", 1, ["`make test`"]),
-        ("nothing", "-S manage.py migrate", 1, [".venv/bin/activate", "`make install`"]),
+        ("nothing", "-S manage.py audit_exports", 4, [".venv/bin/activate", "`make install`"]),
         ("nothing", f"{WITH_ONLY_BASE} demo", 1, ["requirements/dev.txt"]),
         ("nothing", f"{WITH_ONLY_BASE} run", 1, ["requirements/dev.txt"]),
+        ("nothing", f"{WITHOUT_MOTO} demo", 1, ["requirements/dev.txt"]),
         ("nothing", "manage.py migrate", 3, [NO_DATABASE]),
         ("nothing", "manage.py showmigrations", 3, [NO_DATABASE]),
         ("nothing", "manage.py dbshell", 3, [NO_DATABASE]),

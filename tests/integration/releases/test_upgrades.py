@@ -61,8 +61,9 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 CHANGELOG = (PROJECT / "CHANGELOG.md").read_text()
 RELEASED = re.findall(r"^## (\S+) - \d{4}-\d\d-\d\d$", CHANGELOG, re.MULTILINE)
-DUMPED = sorted(dump.stem for dump in dumps.RELEASES.glob("*.sql"))
-"""A release that changes no migration and no stored format is covered by the dump before it."""
+WITHOUT_DUMP = {"2.2.1"}
+"""These releases changed no migration and no stored format, so the dump before each one covers it."""
+DUMPED = [version for version in RELEASED if version not in WITHOUT_DUMP]
 
 EXPECTED_FILES = [
     "external_id,email\nann,ann@example.org\n",  # the queued export of those in Berlin
@@ -188,7 +189,7 @@ def test_database_of_this_version_can_be_recorded(
 
 def test_release_with_a_new_migration_has_a_dump() -> None:
     is_in_development = re.search(r"^## .*Unreleased", CHANGELOG, re.MULTILINE) is not None
-    latest = next(version for version in RELEASED if version in DUMPED)
+    latest = DUMPED[0]
     dump = (dumps.RELEASES / f"{latest}.sql").read_text(encoding="utf-8")
 
     missing = [file.stem for file in PROJECT.glob("*/migrations/[0-9]*.py") if f"'{file.stem}'" not in dump]
