@@ -12,6 +12,8 @@ from config.embedded.directory import find_free_port, is_listening
 from tests.support.installation import run_python, run_service, wait_for
 from tests.support.processes import worker_environment
 
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.processes]
+
 MAX_LINES = 5
 OTHER_SECRET = "5f" * 32
 NO_DATABASE = "No database is configured"
@@ -37,7 +39,6 @@ def environments(admin_url: str, tmp_path: Path) -> dict[str, dict[str, str]]:
     }
 
 
-@pytest.mark.django_db
 @pytest.mark.parametrize(
     ("state", "typed", "status", "phrases"),
     [
@@ -83,7 +84,6 @@ def test_traceback_option_shows_everything_and_keeps_the_status(environments: di
     assert "Traceback" in result.stderr
 
 
-@pytest.mark.django_db
 def test_runserver_says_once_what_it_does_not_run(environments: dict[str, dict[str, str]], tmp_path: Path) -> None:
     port = find_free_port()
     command = [sys.executable, "manage.py", "runserver", str(port)]
