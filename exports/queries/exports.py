@@ -92,7 +92,7 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
     file_name = text.split("/")[-1].lower()
     files = scope.narrow(ExportJob.objects.alias(file=Lower("expected_file_name"))).values_list("id", flat=True)
 
-    ids = _find_originals(_extract_keys(text), scope)
+    ids = _find_originals(Q(delivery_key__in=sorted(_extract_keys(text))), scope)
     ids.update(files.filter(file=file_name)[:MAX_MATCHES])
     if searched_id := _UUID.search(text):
         ids |= _find_by_id(UUID(searched_id.group()), scope)
@@ -103,7 +103,7 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
     if len(file_name) >= MIN_PREFIX_LENGTH:
         ids.update(files.filter(file__startswith=file_name).order_by("-created_at")[:MAX_NAME_MATCHES])
     if short_key := _SHORT_KEY.search(file_name):
-        originals = _find_by_start_of_key(short_key["start"], scope)
+        originals = _find_originals(_match_start_of_key(short_key["start"]), scope)
         ids |= originals | _find_replacements(originals)
 
     partners = scope.narrow(Destination.objects.filter(name__icontains=text))
@@ -114,7 +114,7 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
 
 
 def filter_by_delivery_key(rows: QuerySet[ExportJob], key: str, scope: TenantScope) -> QuerySet[ExportJob]:
-    ids = _find_originals({key}, scope)
+    ids = _find_originals(Q(delivery_key=key), scope)
     return rows.filter(id__in=ids | _find_replacements(ids))
 
 
@@ -178,19 +178,18 @@ def _extract_keys(text: str) -> set[str]:
     return keys | {key.lower() for key in keys}
 
 
-def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
-    rows = _filter_by_tenant(Delivery.objects.filter(delivery_key__in=sorted(keys)), scope)
+def _find_originals(key_condition: Q, scope: TenantScope) -> set[UUID]:
+    rows = _filter_by_tenant(Delivery.objects.filter(key_condition), scope)
     return set(rows.values_list("original_job_id", flat=True)[:MAX_MATCHES])
 
 
-def _find_by_start_of_key(start: str, scope: TenantScope) -> set[UUID]:
-    """Return the originals whose delivery key is a UUID that has `start` as its first group."""
+def _match_start_of_key(start: str) -> Q:
+    """Return the condition for a delivery key that is a UUID with `start` as its first group."""
     # LIKE can use the primary key only under the collation "C", so a range narrows the search. The database chooses
     # its end, because "f" is not the last digit everywhere: Danish sorts "aa" after it. Six digits sort after any
     # second group, which has four.
     end = Greatest(*(Value(f"{start}-{digit * 6}") for digit in "0123456789abcdef"))
-    rows = Delivery.objects.filter(delivery_key__range=(start, end), delivery_key__startswith=start)
-    return set(_filter_by_tenant(rows, scope).values_list("original_job_id", flat=True)[:MAX_MATCHES])
+    return Q(delivery_key__range=(start, end), delivery_key__startswith=start)
 
 
 def find_by_name(text: str, scope: TenantScope) -> set[UUID]:
