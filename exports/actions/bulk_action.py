@@ -95,15 +95,13 @@ Any remaining work is continued by the next task, which starts within seconds.
 def _cancel(item: BulkActionItem) -> str:
     action = item.action
     job = item.job
-    sent_at = job.delivery_authorized_at
     request = CancellationInput(
         tenant_id=job.tenant_id,
         job_id=job.id,
         request_id=_derive_request_id(action, job.id),
         requested_by=action.requested_by,
         reason=action.reason or None,
-        is_mistake_report=sent_at is not None and sent_at < action.created_at,
-        is_by_filter=action.chosen_by is not None,
+        is_bulk=True,
     )
     result = request_cancellation(request)
     if isinstance(result, Recorded):

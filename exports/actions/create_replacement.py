@@ -91,7 +91,7 @@ class ReplacementRequest:
     If true, the replacement export waits for the contract's `console_cancellation_seconds` before it
     starts. Otherwise, it waits for `cancellation_seconds`.
     """
-    is_approver: bool = True
+    is_approver: bool
     """Anyone else may replace only an export that is proved unsent, and may not overwrite."""
     repeat_check: RepeatCheck | None = None
 

@@ -2,6 +2,7 @@
 
 from uuid import UUID
 
+from django.db.models import Q
 from django.db.models.functions import Now
 
 from exports.actor_names import ActorKind
@@ -10,16 +11,16 @@ from exports.models.decisions import MAX_RECALL_DELAY
 from exports.states import Status
 
 
-def open_recall(request: CancellationRequest, *, is_mistake_report: bool, is_by_filter: bool) -> None:
+def open_recall(request: CancellationRequest, *, is_mistake_report: bool, is_bulk: bool) -> None:
     """Open a recall for a request with the outcome `TooLate`.
 
-    An old export gets one only if a user has picked it, or has cancelled it while its outcome is unknown. A client or
-    a filter can sweep up years of good deliveries.
+    An old export gets one only if a user cancels it on its own page, or while its outcome is unknown. A client,
+    a filter or a tick in a list's header can sweep up years of good deliveries.
     """
     is_from_console = ActorKind.USER.matches(request.requested_by)
     sent_at = request.found_delivery_authorized_at
     is_recent = sent_at is not None and request.recorded_at - sent_at <= MAX_RECALL_DELAY
-    is_meant = not is_by_filter or request.found_status == Status.OUTCOME_UNKNOWN
+    is_meant = not is_bulk or request.found_status == Status.OUTCOME_UNKNOWN
     if is_recent or (is_from_console and is_meant):
         Recall.objects.create(
             job_id=request.job_id,
@@ -27,6 +28,11 @@ def open_recall(request: CancellationRequest, *, is_mistake_report: bool, is_by_
             is_from_console=is_from_console,
             is_mistake_report=is_mistake_report,
         )
+
+
+def match_bulk_recalls() -> Q:
+    """Return the condition for the sent exports to which `open_recall()` would now give a recall in a bulk action."""
+    return Q(delivery_authorized_at__gte=Now() - MAX_RECALL_DELAY) | Q(status=Status.OUTCOME_UNKNOWN)
 
 
 def close_recalls(job_id: UUID, state: RecallState, *, closed_by: str) -> bool:

@@ -54,8 +54,8 @@ class CancellationInput:
     reason: str | None = None
     is_mistake_report: bool = False
     """Whether the file had already gone when the user opened the form."""
-    is_by_filter: bool = False
-    """Whether the export only matched the filter of a bulk action."""
+    is_bulk: bool = False
+    """Whether the request is part of a bulk action, whose user may not have looked at this export."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -180,7 +180,7 @@ def _decide_and_record(request: CancellationInput) -> CancellationResult:
             _raise_changed_under_lock(request, outcome)
         recorded = _record_request(request, found, outcome)
         if outcome is CancellationOutcome.TOO_LATE:
-            open_recall(recorded, is_mistake_report=request.is_mistake_report, is_by_filter=request.is_by_filter)
+            open_recall(recorded, is_mistake_report=request.is_mistake_report, is_bulk=request.is_bulk)
         failpoint("cancel.commit.before")
         return Recorded(recorded, repeated=False)
 

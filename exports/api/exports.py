@@ -213,6 +213,9 @@ class ExportViewSet(ClientViewSet):
         """Cancel a queued export or stop a running one.
 
         The response contains the stored cancellation request and its outcome.
+
+        A request covers only this export. After `AlreadyEnded` or `TooLate`, read the export, and cancel its
+        `replacement_id` too, if it has one. Otherwise that replacement is still sent.
         """
         job = self.find(job_id)
         body = self.read_body(CancellationBody)
@@ -312,6 +315,7 @@ def build_replacement_request(job: ExportJob, decided_by: str, body: dict[str, A
         answers=body.get("answers"),
         overwrite_agreement_ref=body.get("overwrite_agreement_ref") or None,
         job_id=body.get("id"),
+        is_approver=True,  # The view accepts only a token that an approver has issued.
     )
 
 

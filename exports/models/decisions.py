@@ -10,7 +10,7 @@ from django.db import models
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 MAX_RECALL_DELAY: Final = timedelta(days=1)
-"""For how long after sending began a request to cancel opens a `Recall`, unless a user has picked the export."""
+"""For how long after sending began every request to cancel opens a `Recall`. See `open_recall()`."""
 
 
 class Dismissal(models.Model):

@@ -111,6 +111,7 @@ def build_replacement_request(job: ExportJob, **changes: Any) -> ReplacementRequ
         reason="the partner asked for it",
         answers=replace(SAFE_ANSWERS, why_nevertheless="the partner no longer has its logs"),
         job_id=uuid.uuid4(),
+        is_approver=True,
     )
     return replace(defaults, **changes)
 

@@ -69,10 +69,16 @@ class ExportPage(Page[ExportJob]):
 
     @property
     def subject(self) -> str:
-        """The export within a title, as in "Cancel “Spring season”?"."""
+        """The export within a title, as in "Did “Spring season” arrive?"."""
         if self.history.name:
             return f"“{self.history.name}”"
-        return f"the export to {self.record.destination.name}"
+        return self.subject_with_partner
+
+    @property
+    def subject_with_partner(self) -> str:
+        """`subject`, for a page that may name the partner nowhere else."""
+        export = f"“{self.history.name}”" if self.history.name else "the export"
+        return f"{export} to {self.record.destination.name}"
 
     def reload(self) -> None:
         """Read the export again, because it has changed during this request."""

@@ -44,11 +44,11 @@ from exports.actions.dismiss_export import summarize_problem
 from exports.admin.base import navigation
 from exports.admin.base.access import current_user, tenant_scope
 from exports.admin.base.formats import counted, render_csv
-from exports.admin.base.forms import ActionForm, long_text, posted_data
+from exports.admin.base.forms import MAX_REASON_LENGTH, ActionForm, long_text, posted_data, short_text
 from exports.admin.base.lists import PAGE_SIZE
 from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
-from exports.admin.exports.bulk_cancel import group_by_prospect, list_too_late
+from exports.admin.exports.bulk_cancel import group_by_prospect, list_recalled
 from exports.admin.exports.bulk_replace import BulkReplaceForm, ReplacementPlan, plan_replacements
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
@@ -68,7 +68,7 @@ class ReasonForm(ActionForm):
 
 
 class CancelReasonForm(ReasonForm):
-    reason = long_text("Reason", required=False, rows=1)
+    reason = short_text("Reason", required=False, max_length=MAX_REASON_LENGTH)
 
 
 @dataclass(frozen=True, slots=True)
@@ -251,7 +251,7 @@ class BulkView(BulkPage):
         too_late = self.jobs.filter(id__in=action.items.filter(outcome=CancellationOutcome.TOO_LATE).values("job_id"))
         return self.render_template(
             "admin/exports/bulk/progress.html",
-            too_late=list_too_late(self.request, too_late) if CancellationOutcome.TOO_LATE in counts else None,
+            recalled=list_recalled(self.request, too_late) if CancellationOutcome.TOO_LATE in counts else None,
             total=left + sum(counts.values()),
             left=left,
             outage=_find_outage() if left else None,

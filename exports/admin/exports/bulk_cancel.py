@@ -1,21 +1,38 @@
 """Groups the exports of a bulk cancellation by what a request would do now."""
 
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest
 from django.utils.html import format_html
 
+from exports.actions.recalls import match_bulk_recalls
 from exports.actions.request_cancellation import IN_TIME, decide
 from exports.admin.base.formats import counted
 from exports.admin.base.lists import PAGE_SIZE
-from exports.admin.exports.banner.phrases import CANNOT_TAKE_BACK, REPEAT_DELETED_CHANGES
+from exports.admin.exports.banner.phrases import REPEAT_DELETED_CHANGES
 from exports.admin.exports.next_steps import list_next_steps
 from exports.admin.exports.partner_message import file_tag, find_contact, name_holder
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
-from exports.models import ExportJob
+from exports.models import ExportJob, Recall, RecallState
 from exports.states import CancellationOutcome, Status
+
+CANNOT_TAKE_BACK: Final = (
+    "We cannot take these files back. If one was a mistake, ask that partner to delete it without using it."
+)
+WILL_ASK_FOR_DELETION: Final = (
+    "We cannot take these files back. If you go on, Needs attention will list each one that may have arrived, "
+    "and say whom to ask to delete it. If a file should be used, go back and leave it out."
+)
+ONLY_NOTED: Final = (
+    "Your request is only noted in their timelines, and asks nobody to delete them. "
+    "If one was a mistake, open it and click “It was a mistake”."
+)
+FAILURES_ARE_WITHDRAWN: Final = (
+    "Those that have failed will count as withdrawn, so we stop suggesting that you send them again. "
+    "That takes none off Needs attention, and they can still be sent again one by one."
+)
 
 
 def _match_outcomes(*outcomes: CancellationOutcome) -> Q:
@@ -53,6 +70,7 @@ class ProspectGroup(NamedTuple):
 class Prospects(NamedTuple):
     in_time: ProspectGroup
     too_late: ProspectGroup
+    older: ProspectGroup
     ended: ProspectGroup
 
     @property
@@ -72,19 +90,30 @@ class Prospects(NamedTuple):
 def group_by_prospect(request: HttpRequest, jobs: QuerySet[ExportJob]) -> Prospects:
     is_in_time = _match_outcomes(*IN_TIME)
     is_too_late = _match_outcomes(CancellationOutcome.TOO_LATE)
+    is_recalled = match_bulk_recalls()
+    sent = jobs.filter(is_too_late)
+    ended = jobs.exclude(is_in_time | is_too_late)
+    withdrawal = FAILURES_ARE_WITHDRAWN if ended.filter(status=Status.FAILED).exists() else ""
     return Prospects(
         _list_plainly(request, "Can be cancelled until sending begins", jobs.filter(is_in_time)),
-        list_too_late(request, jobs.filter(is_too_late)),
-        _list_plainly(request, "Already ended or stopping", jobs.exclude(is_in_time | is_too_late)),
+        _list_too_late(request, sent.filter(is_recalled), WILL_ASK_FOR_DELETION),
+        _list_plainly(request, "Sent more than 24 hours ago", sent.exclude(is_recalled), ONLY_NOTED),
+        _list_plainly(request, "Already ended or stopping", ended, withdrawal),
     )
 
 
-def _list_plainly(request: HttpRequest, title: str, jobs: QuerySet[ExportJob]) -> ProspectGroup:
+def list_recalled(request: HttpRequest, too_late: QuerySet[ExportJob]) -> ProspectGroup:
+    """Return those exports of a confirmed cancellation about which someone must still be asked."""
+    recalls = Recall.objects.filter(state=RecallState.OPEN)
+    return _list_too_late(request, too_late.filter(id__in=recalls.values("job_id")), CANNOT_TAKE_BACK)
+
+
+def _list_plainly(request: HttpRequest, title: str, jobs: QuerySet[ExportJob], advice: str = "") -> ProspectGroup:
     rows = [Row(steps.situation) for steps in list_next_steps(request, _list_newest(jobs))]
-    return ProspectGroup(title, jobs.count(), rows)
+    return ProspectGroup(title, jobs.count(), rows, advice)
 
 
-def list_too_late(request: HttpRequest, jobs: QuerySet[ExportJob]) -> ProspectGroup:
+def _list_too_late(request: HttpRequest, jobs: QuerySet[ExportJob], advice: str) -> ProspectGroup:
     rows = []
     for steps in list_next_steps(request, _list_newest(jobs)):
         situation = steps.situation
@@ -95,8 +124,8 @@ def list_too_late(request: HttpRequest, jobs: QuerySet[ExportJob]) -> ProspectGr
         whom = f"Prepared for {name_holder(job)}" if job.destination.traits.stores_files else find_contact(job)
         details = (whom, file_tag(situation.history), REPEAT_DELETED_CHANGES if situation.history.is_delta else "")
         rows.append(Row(situation, tuple(filter(None, details))))
-    advice = CANNOT_TAKE_BACK if any(row.details for row in rows) else ""
-    return ProspectGroup("Too late to cancel", jobs.count(), rows, advice)
+    has_files = any(row.details for row in rows)
+    return ProspectGroup("Too late to cancel", jobs.count(), rows, advice if has_files else "")
 
 
 def _list_newest(jobs: QuerySet[ExportJob]) -> list[ExportJob]:

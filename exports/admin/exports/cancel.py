@@ -23,7 +23,7 @@ from exports.actions.request_cancellation import (
 )
 from exports.admin.base.access import audit
 from exports.admin.base.buttons import Style, SubmitButton
-from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
+from exports.admin.base.forms import MAX_REASON_LENGTH, ActionForm, hidden_uuid, short_text
 from exports.admin.base.request_ids import next_request_query, request_id_for
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
@@ -54,7 +54,7 @@ class CancelForm(ActionForm):
 
     request_id = hidden_uuid()
     is_mistake_report = forms.BooleanField(required=False, widget=forms.HiddenInput())
-    reason = long_text("Reason", required=False, rows=1)
+    reason = short_text("Reason", required=False, max_length=MAX_REASON_LENGTH)
 
 
 def outcome_url(job_id: UUID, request_id: UUID) -> str:
@@ -139,15 +139,18 @@ class CancelView(ExportAction):
             raise PermissionDenied
 
     def get_initial(self) -> dict[str, Any]:
+        # Closing a recall or replacing the export ends the effect of a request, so the next one is no repeat.
+        closed_recalls = sum(recall.state != RecallState.OPEN for recall in self.history.recalls)
+        subject = f"{self.record.id}:{closed_recalls}:{len(self.history.related)}"
         return {
-            "request_id": request_id_for(self.request, "cancel", self.record.id),
+            "request_id": request_id_for(self.request, "cancel", subject),
             "is_mistake_report": self.situation.can_be_recalled,
         }
 
     def get_title(self) -> str:
         if self.situation.can_be_recalled:
-            return f"Was {self.subject} a mistake?"
-        return f"Cancel {self.subject}?"
+            return f"Was {self.subject_with_partner} a mistake?"
+        return f"Cancel {self.subject_with_partner}?"
 
     def get_banner(self) -> Banner:
         return write_cancel_banner(self.steps)

@@ -131,7 +131,7 @@ class ReplaceView(ExportAction):
     permission = "view_exportjob"  # `is_allowed()` adds either of the two permissions to replace.
     stale_guard = StaleGuard.STATE
     template_name = "admin/exports/replace.html"
-    title = "Replace {page.subject}?"
+    title = "Replace {page.subject_with_partner}?"
     subpages = (("agreement/", AgreementView, "replace_agreement"),)
 
     @classmethod

@@ -190,11 +190,15 @@ class Situation:
 
     @property
     def late_cancellation(self) -> CancellationRequest | None:
-        """The latest attempt to cancel an export with this delivery key, unless someone has replaced it since."""
+        """The latest attempt to cancel an export with this delivery key, unless someone has replaced it since.
+
+        It counts if it opened a recall, or if it found the export failed. Either way, the mailing is withdrawn.
+        """
         requests: list[CancellationRequest] = []
         for situation in self.same_key:
             history = situation.history
             requests += filter(None, (history.find_cancellation(recall.request_id) for recall in history.recalls))
+            requests += [request for request in history.cancellations if request.found_status == Status.FAILED]
         latest = max(requests, key=lambda request: request.recorded_at, default=None)
         if latest and latest.recorded_at > self.same_key[-1].job.created_at:
             return latest
@@ -340,7 +344,7 @@ class Situation:
 
     @property
     def unwanted_replacement(self) -> "Situation | None":
-        """`stoppable_replacement`, if an earlier file was reported, or cancelled too late, after it was created."""
+        """`stoppable_replacement`, if an earlier file was reported, or the mailing withdrawn, after it was created."""
         replacement = self.stoppable_replacement
         if replacement is None or self.original.job.status == Status.COMPLETED:  # It then stops by itself (I8).
             return None

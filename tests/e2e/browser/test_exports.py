@@ -13,6 +13,7 @@ from exports.states import Status
 from tests.support import transitions
 from tests.support.browser.steps import choose_everyone, send_rows, wait_for_banner
 from tests.support.browser.tab import BrowserTab
+from tests.support.console.pages import run_bulk_actions
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, Recipient, UserFactory
 from tests.support.transitions import cancel, claim
@@ -65,6 +66,30 @@ def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destina
         page.wait_for_url(next_url)
 
     expect_cancelled(page)
+
+
+def test_enter_in_the_reason_cancels(operator: BrowserTab, destination: Destination) -> None:
+    page = operator.open(get_url(ExportFactory.create(destination=destination), "cancel"))
+
+    page.get_by_label("Reason").fill("Wrong list")
+    page.keyboard.press("Enter")
+
+    expect_cancelled(page)
+    assert CancellationRequest.objects.get().reason == "Wrong list"
+
+
+def test_enter_in_the_reason_cancels_several(operator: BrowserTab, destination: Destination) -> None:
+    job = ExportFactory.create(destination=destination)
+    page = operator.open(LIST)
+    page.get_by_label(f"Select {job.id}").check()
+    page.get_by_role("button", name="Cancel").first.click()
+
+    page.get_by_label("Reason").fill("Wrong list")
+    page.keyboard.press("Enter")
+
+    page.get_by_text("1 of 1 exports remaining.").wait_for()
+    run_bulk_actions()
+    assert CancellationRequest.objects.get().reason == "Wrong list"
 
 
 def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTab, destination: Destination) -> None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from exports.admin.exports.banner.phrases import CANNOT_TAKE_BACK
+from exports.admin.exports.bulk_cancel import WILL_ASK_FOR_DELETION
 from exports.models import Destination, Dismissal
 from exports.support.dates import format_utc
 from tests.support import situations, transitions
@@ -51,10 +51,10 @@ def test_one_file_that_has_gone_is_enough_for_the_warning(
         return text_of(operator.post(f"{EXPORTS}many/?kind=cancel&matching=yes", follow=True))
 
     let_expire(stored(approved_destination))
-    assert CANNOT_TAKE_BACK not in read_form()
+    assert WILL_ASK_FOR_DELETION not in read_form()
 
     situations.delivered(approved_destination)
-    assert CANNOT_TAKE_BACK in read_form()
+    assert WILL_ASK_FOR_DELETION in read_form()
 
 
 def test_request_for_the_log_covers_every_file(staff: RoleClient, approved_destination: Destination) -> None:

@@ -132,20 +132,65 @@ def test_request_of_an_api_client_after_a_day_leaves_only_its_row(operator: Role
     assert "crm (API client) tried to cancel, too late" in text_of(operator.get(export_url(job.id)))
 
 
-@pytest.mark.usefixtures("a_day_has_passed")
 @pytest.mark.parametrize("is_ticked", [True, False])
-def test_form_for_several_reports_an_old_export_only_if_it_was_ticked(
+def test_form_for_several_asks_to_delete_only_a_recent_file_or_an_unknown_outcome(
     operator: RoleClient, printer: Destination, *, is_ticked: bool
 ) -> None:
-    job = ExportFactory.create(destination=printer, completed=True)
-    query, selection = ("", {"job": job.id}) if is_ticked else ("&matching", {})
+    waiting = ExportFactory.create(destination=printer)
+    recent = ExportFactory.create(destination=printer, completed=True, name="Raffle")
+    old = ExportFactory.create(destination=printer, completed=True, name="Magazine")
+    unknown = ExportFactory.create(destination=printer, unknown=True, name="Appeal")
+    for job, hours in ((recent, 23), (old, 25), (unknown, 25)):
+        transitions.backdate_authorization(job, hours * 3_600)
+    job_ids = {job.id for job in (waiting, recent, old, unknown)}
+    query, selection = ("", {"job": job_ids}) if is_ticked else ("&matching", {})
+    path = operator.post(f"{EXPORTS}many/?kind=cancel{query}", selection)["Location"]
+    recalled, _, older = text_of(operator.get(path)).partition("Sent more than 24 hours ago")
 
-    operator.post(operator.post(f"{EXPORTS}many/?kind=cancel{query}", selection)["Location"])
+    operator.post(path)
     run_bulk_actions()
 
-    assert CancellationRequest.objects.filter(job_id=job.id).exists()
-    assert ("olga reported it as a mistake" in banner(operator, job)) == is_ticked
-    assert bool(list_export_ids(operator, ATTENTION)) == is_ticked
+    assert set(CancellationRequest.objects.values_list("job_id", flat=True)) == job_ids
+    assert set(list_export_ids(operator, ATTENTION)) == {str(recent.id), str(unknown.id)}
+    assert all("olga tried to cancel at" in banner(operator, job) for job in (recent, unknown))
+    assert banner(operator, old).startswith("Delivered")
+    assert "It was a mistake" in text_of(operator.get(export_url(old.id)))
+    assert "open it and click “It was a mistake”" in older
+    result = text_of(operator.get(path)).partition("Each export")[0]
+    for text in (recalled, result):
+        assert [name for name in ("Raffle", "Magazine", "Appeal") if name in text] == ["Raffle", "Appeal"]
+
+
+def test_mistake_counts_again_after_they_were_allowed_to_use_the_file(
+    operator: RoleClient, printer: Destination
+) -> None:
+    job = ExportFactory.create(destination=printer, completed=True)
+    cancel(operator, job)
+    close(operator, job, "NotNeeded")
+    url = export_url(job.id, "cancel")
+    form = fields_of(operator.get(url)) | {"reason": "Wrong after all"}
+
+    for _click in range(2):
+        operator.post(url, form)
+
+    assert "“Wrong after all”. | Ask Minster Print (Pia, 0113 496 0000) to delete" in banner(operator, job)
+    assert CancellationRequest.objects.count() == 2
+
+
+@pytest.mark.parametrize(
+    ("state", "page", "title"),
+    [
+        ("running", "cancel", "Cancel “Members” to Minster Print?"),
+        ("completed", "cancel", "Was “Members” to Minster Print a mistake?"),
+        ("failed", "replace", "Replace “Members” to Minster Print?"),
+    ],
+)
+def test_title_of_a_named_export_names_its_partner(
+    operator: RoleClient, printer: Destination, state: str, page: str, title: str
+) -> None:
+    job = ExportFactory.create(destination=printer, name="Members", **{state: True})
+
+    assert title in text_of(operator.get(export_url(job.id, page)))
 
 
 def test_request_from_before_the_upgrade_leaves_only_its_row(operator: RoleClient, printer: Destination) -> None:

@@ -417,6 +417,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             its_replacement,
         ],
         "That failure was then cancelled": [histories.build_failed, add_replacement, cancel],
+        "The replacement of that withdrawn failure": [histories.build_failed, add_replacement, cancel, its_replacement],
         "That replacement was cancelled": [histories.build_failed, add_replacement, its_replacement, cancel],
         "That replacement failed, and was dismissed": [replacement_dismissed],
         "Its replacements were cancelled, stopped and rejected": [

@@ -150,13 +150,15 @@ def list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> 
     if situation.open_duplicate or situation.closed_duplicate:
         return
     yield from _describe_replacement(situation, is_cause_told=is_cause_told)
-    if not situation.is_undelivered and job.status != Status.OUTCOME_UNKNOWN:
+    may_be_undelivered = situation.is_undelivered or job.status == Status.OUTCOME_UNKNOWN
+    request = situation.late_cancellation
+    if request and not situation.recall and (may_be_undelivered or situation.unwanted_replacement):
+        yield say_who_tried_to_cancel(situation, request)
+    if not may_be_undelivered:
         if situation.is_dismissed:
             yield "This warning was dismissed."
         return
 
-    if (request := situation.late_cancellation) and not situation.recall:
-        yield say_who_tried_to_cancel(situation, request)
     yield from describe_name_conflict(situation, is_cause_told=is_cause_told)
     if situation.awaits_next_delta:
         yield "The next file repeats its changes."

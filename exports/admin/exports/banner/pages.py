@@ -44,7 +44,7 @@ from exports.queries import evidence_text
 from exports.queries.history import load_history
 from exports.states import UNDELIVERED, CancellationOutcome, Status
 
-MAY_BE_SENT_AGAIN: Final = "A request to cancel does not keep anyone from sending it again."
+MAY_BE_SENT_AGAIN: Final = "A request to cancel marks it as withdrawn, but does not keep anyone from sending it again."
 NOT_THE_REPLACEMENT: Final = "Cancelling this export does not stop its replacement."
 
 

@@ -17,9 +17,6 @@ MAX_COUNTDOWN_SECONDS: Final = 300
 """The longest wait that is shown as a countdown. For a longer wait, the start time is shown."""
 NO_LONGER_PROVED: Final = "Our records no longer show that nothing was delivered."
 REPEAT_DELETED_CHANGES: Final = "If you ask them, record that on the export's page, so that its changes are repeated."
-CANNOT_TAKE_BACK: Final = (
-    "We cannot take these files back. If one was a mistake, ask that partner to delete it without using it."
-)
 
 
 def announce_start(subject: str, start: datetime) -> str:
@@ -44,7 +41,10 @@ def say_when_sending_began(request: CancellationRequest, job: ExportJob) -> str:
 
 def say_who_tried_to_cancel(situation: Situation, request: CancellationRequest) -> str:
     is_mistake = any(other.history.is_mistake_report(request) for other in situation.same_key)
-    return say_who(request, "reported it as a mistake" if is_mistake else "tried to cancel it")
+    subject = "it"
+    if request.job_id != situation.job.id:
+        subject = "the original" if request.job_id == situation.job.original_id else "a replacement"
+    return say_who(request, f"reported {subject} as a mistake" if is_mistake else f"tried to cancel {subject}")
 
 
 def ask_partner(history: History, request: str) -> str:
