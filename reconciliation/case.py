@@ -32,6 +32,7 @@ from exports.queries.delivery_case import (
 )
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence
 from exports.queries.history import History, load_histories, load_history, prefetch_decisions, prefetch_found_files
+from exports.queries.refused_replacements import RefusedReplacement, load_refused_replacements
 from exports.states import EventKind, Status
 from reconciliation.actions import UserEvidence
 from reconciliation.corrections import (
@@ -62,7 +63,8 @@ class AttemptCase:
     `accepts_unproved_answer` says whether the partner's yes is enough to mark the export as delivered.
     `other_files` are those that were seen under its name. A yes may be about one of them.
     `was_file_seen` says whether any file was, even one that looks like ours.
-    `may_be_replaced` says whether its partner, its contract and its other replacements allow a replacement.
+    `may_be_replaced` says whether its partner, its contract and the exports with its key allow a replacement.
+    `refused` is the pair with its delivery key, whether or not this export is one of the two.
     """
 
     history: History
@@ -72,6 +74,7 @@ class AttemptCase:
     other_files: list[StatResult]
     was_file_seen: bool
     may_be_replaced: bool
+    refused: RefusedReplacement | None
 
     @property
     def job(self) -> ExportJob:
@@ -106,6 +109,17 @@ class AttemptCase:
     def proves_only_data_file(self) -> bool:
         """Whether the proof of delivery is the partner's size or checksum, which says nothing of a control file."""
         return self.proven_status is Status.COMPLETED and are_control_files_in_doubt(self.delivery)
+
+    @property
+    def is_yes_about_earlier_file(self) -> bool:
+        """Whether a yes is probably about an earlier export: this replacement was refused, and nothing proves it."""
+        is_refused = self.refused is not None and self.refused.replacement == self.job
+        return is_refused and self.proven_status is not Status.COMPLETED
+
+    @property
+    def is_probable_sender(self) -> bool:
+        """Whether this export's file is the likely reason why the server has refused a replacement."""
+        return self.refused is not None and self.refused.probable_sender == self.job
 
     @property
     def may_be_marked_delivered(self) -> bool:
@@ -145,6 +159,8 @@ class AttemptCase:
         statement = find_current_statement([self.history.evidence[event.id] for event in events])
         if statement and statement.lacks_control_files and not are_control_files_missing(self.delivery):
             return None  # They have been delivered since, so the answer is out of date.
+        if statement and not statement.received and self.is_probable_sender:
+            return None  # It is older than the refusal, so they are asked again.
         return statement
 
     @property
@@ -193,7 +209,8 @@ def load_attempt_case(job_id: UUID) -> AttemptCase:
     # Read first: a decision is refused if there is more evidence than this, so the page never shows less.
     evidence = load_evidence(job)
     history = load_history(job)
-    return _build_case(history, evidence, load_case_for_user(job), find_refusal(history.original))
+    refused = load_refused_replacements([history]).get(job.original_id)
+    return _build_case(history, evidence, load_case_for_user(job), find_refusal(history.original), refused)
 
 
 def load_attempt_cases(jobs: Sequence[ExportJob]) -> list[AttemptCase]:
@@ -205,7 +222,8 @@ def load_attempt_cases(jobs: Sequence[ExportJob]) -> list[AttemptCase]:
     histories = load_histories(jobs).values()
     prefetch_decisions(histories)
     prefetch_found_files(histories)
-    refusals = find_refusals([history.original for history in histories])
+    obstacles = find_refusals([history.original for history in histories])
+    refused = load_refused_replacements(histories)
 
     cases = []
     for history in histories:
@@ -214,11 +232,18 @@ def load_attempt_cases(jobs: Sequence[ExportJob]) -> list[AttemptCase]:
         evidence = tuple(delivery.evidence) if delivery else load_evidence(job)
         if delivery and any(isinstance(record, PartnerStatement) and not record.name for record in evidence):
             delivery = add_lookalikes(job, delivery)
-        cases.append(_build_case(history, evidence, delivery, refusals[job.original_id]))
+        cases.append(_build_case(history, evidence, delivery, obstacles[job.original_id], refused.get(job.original_id)))
     return cases
 
 
-def _build_case(history: History, evidence: tuple[Evidence, ...], delivery: Case | None, refusal: str) -> AttemptCase:
+def _build_case(
+    history: History,
+    evidence: tuple[Evidence, ...],
+    delivery: Case | None,
+    obstacle: str,
+    refused: RefusedReplacement | None,
+) -> AttemptCase:
+    """`obstacle` is why the partner or its contract allows no replacement, if so."""
     job = history.job
     if job.status == Status.FAILED:
         is_yes_enough = accepts_unproved_answer(job, delivery)
@@ -226,8 +251,9 @@ def _build_case(history: History, evidence: tuple[Evidence, ...], delivery: Case
         is_yes_enough = job.status == Status.OUTCOME_UNKNOWN
     seen = list_seen_files(delivery, history.related) if delivery else []
     other_files = list_other_files(seen, delivery.files[0]) if delivery else []
-    may_be_replaced = history.replacement in {None, job} and not refusal
-    return AttemptCase(history, evidence, delivery, is_yes_enough, other_files, bool(seen), may_be_replaced)
+    has_delivered_original = job.replaces_job_id is not None and history.original.status == Status.COMPLETED
+    may_be_replaced = history.replacement in {None, job} and not obstacle and not has_delivered_original
+    return AttemptCase(history, evidence, delivery, is_yes_enough, other_files, bool(seen), may_be_replaced, refused)
 
 
 def describe_needed_proof(case: Case | None) -> str:

@@ -1,7 +1,8 @@
 """When a person may correct a failed export to delivered, although nothing proves it (invariant I6).
 
 Many partners cannot compute a checksum. Their word that they have the file is enough for a decision, provided
-that a file of that name can only be this attempt's. A file that only a replacement saw is not.
+that a file of that name can only be this attempt's. A file that only a replacement saw is not. A replacement whose
+rename was refused has left that name as it was, so it does not stand in the way.
 """
 
 from collections.abc import Iterable, Sequence
@@ -9,6 +10,7 @@ from collections.abc import Iterable, Sequence
 from exports.delivery.evidence import Binding, Document, Evidence, Found, LaterCheck, NameTaken, Published, StatResult
 from exports.delivery.facts import After, Before, Case, ExpectedFile, find_acknowledgments, is_same_file, read_facts
 from exports.delivery.proof_rules import Conclusion, evaluate_files
+from exports.delivery.renames import is_rename_refused
 from exports.delivery.statements import disputes_delivery, find_current_statement
 from exports.models import ExportJob
 from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contract, load_evidence
@@ -48,7 +50,8 @@ def list_seen_files(case: Case, related: Iterable[ExportJob]) -> list[StatResult
     sent = case.files[0]
     records = list(case.evidence)
     for other in related:
-        if other.replaces_job_id and other.failure_reason == FailureReason.FINAL_NAME_OCCUPIED:
+        found_name_taken = other.replaces_job_id and other.failure_reason == FailureReason.FINAL_NAME_OCCUPIED
+        if found_name_taken or _is_refused_replacement(other):
             records += load_evidence(other)
 
     checks = []
@@ -82,9 +85,18 @@ def _may_share_its_name(job: ExportJob) -> bool:
         return True
 
     others = find_same_name_exports(job, contract.connection.location)
+    replacements = others.filter(replaces_job_id=job.original_id)
+    others = others.exclude(id__in=[other.id for other in replacements if _is_refused_replacement(other)])
     if others.exclude(status=Status.FAILED).exists():
         return True
     return any(case is None or _may_have_published(case) for case in load_cases(list(others)).values())
+
+
+def _is_refused_replacement(job: ExportJob) -> bool:
+    """Leave out one that can still try again, or that is recorded as delivered."""
+    if job.replaces_job_id is None or job.status not in {Status.OUTCOME_UNKNOWN, Status.FAILED}:
+        return False
+    return is_rename_refused(load_evidence(job), job.expected_file_name)
 
 
 def _may_have_published(case: Case) -> bool:

@@ -212,6 +212,8 @@ class PartnerReply:
         """Return why their yes must not even be saved from here, or an empty string."""
         if case.delivery is None:
             return "Its contract cannot be read."
+        if answered.is_yes_about_earlier_file:
+            return "Their server refused this replacement, so they probably have the earlier file of this name."
         if case.job.id not in self.ticks and self._is_name_ambiguous(answered):
             return "Another export used the same file name, and their answer does not say which one they have."
         # Saving that would have the control file delivered, which only the form for one export explains.

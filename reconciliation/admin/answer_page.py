@@ -15,7 +15,7 @@ from exports.admin.base.views import Notice
 from exports.admin.exports import partner_message
 from exports.admin.exports.action_page import ExportAction, render_busy
 from exports.admin.exports.banner.explanation import describe_name_conflict
-from exports.admin.exports.banner.pages import write_replacement_warning
+from exports.admin.exports.banner.pages import write_refusal_warning, write_replacement_warning
 from exports.admin.exports.banner.types import Banner
 from exports.admin.exports.news import describe_outcome, find_latest_news
 from exports.admin.exports.situations import Situation
@@ -85,6 +85,9 @@ class AnswerPage(ExportAction):
         return TITLES.get(self.record.status, "Did {} arrive?").format(self.subject)
 
     def get_banner(self) -> Banner | None:
+        if warning := write_refusal_warning(self.steps):
+            return warning
+
         arguments = self.get_form_kwargs()
         arguments["data"] = None
         unfilled = AnswerForm(**arguments)

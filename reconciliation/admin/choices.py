@@ -162,7 +162,10 @@ def _say_whether_control_file_follows(case: AttemptCase) -> str:
 
 
 def _list_warnings(answer: str, case: AttemptCase, outcome: Status | None, *, may_decide: bool) -> Iterator[str]:
-    if answer in HAS_FILE and case.differences:
+    if answer in HAS_FILE and case.is_yes_about_earlier_file:
+        yield "They probably have the earlier file, so their yes does not mark this replacement as delivered."
+        yield from (difference.text for difference in case.differences)
+    elif answer in HAS_FILE and case.differences:
         yield "This is not the file that we sent."
         yield from (difference.text for difference in case.differences)
         yield "Check what you entered, or ask whether they renamed, converted or unpacked it."
@@ -176,7 +179,7 @@ def _list_doubts_about_yes(case: AttemptCase, outcome: Status | None, *, may_dec
     if case.verdict.reason != UNPROVEN.reason:
         yield case.verdict.reason
     # A correction has ruled this out.
-    if case.job.status == Status.OUTCOME_UNKNOWN and case.shares_its_name:
+    if case.job.status == Status.OUTCOME_UNKNOWN and case.shares_its_name and not case.is_probable_sender:
         yield SHARED_NAME
 
     if case.accepts_unproved_answer and not is_confirmed(case.evidence, case.sent, case.other_files):
@@ -199,6 +202,8 @@ def _advise_on_denial(case: AttemptCase, *, may_decide: bool) -> str:
     doubt = "It is recorded as delivered."
     if case.job.status == Status.OUTCOME_UNKNOWN:
         doubt = "They or their server reported a file earlier, or we saw one there."
+    if case.is_yes_about_earlier_file:
+        return f"{doubt} If that is the earlier file, open “Decide otherwise”, and mark this one as not delivered."
     advice = f"{doubt} Their system may have picked it up and moved it, so ask them to look there too."
     if may_decide and not case.was_delivery_proved:
         return f"{advice} If they are sure that they have not used it, open “Decide otherwise”."

@@ -22,8 +22,11 @@ from exports.delivery.evidence import (
     NameTaken,
     NotPublished,
     NotPublishedReason,
+    Published,
+    PublishedFile,
     Refusal,
     Reply,
+    ServerResponse,
     StatResult,
 )
 from exports.files.safety import Check, Finding
@@ -256,6 +259,19 @@ def block_replacement(job: ExportJob, size: int | None = None) -> ExportJob:
     transitions.append_evidence(replacement, NameTaken(files={str(job.expected_file_name): seen}))
     transitions.fail(replacement, FailureReason.FINAL_NAME_OCCUPIED)
     return job
+
+
+def refuse_rename(job: ExportJob, seen_size: int | None = None) -> ExportJob:
+    """End an export that is sending. Unless we see a file of `seen_size` under its name, the folder is hidden."""
+    seen = StatResult(found=Found.PRESENT if seen_size else Found.HIDDEN, size=seen_size)
+    response = ServerResponse(reply=Reply.REFUSED, code=4, text="File exists")
+    result = Published(files=(PublishedFile(final=str(job.expected_file_name), response=response, after=seen),))
+    return transitions.finish(job, Status.OUTCOME_UNKNOWN, evidence=[transitions.about_to_publish(job), result])
+
+
+def refuse_replacement(job: ExportJob, seen_size: int | None = None, **values: Any) -> ExportJob:
+    """Replace an export, and return the replacement, whose rename the server has refused."""
+    return refuse_rename(ExportFactory.create(original=job, delivering=True, **values), seen_size)
 
 
 def its_replacement(job: ExportJob) -> ExportJob:

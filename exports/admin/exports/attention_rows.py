@@ -81,7 +81,7 @@ def _find_shared_step(steps: NextSteps) -> SharedStep | None:
     """Return None if the export has something of its own to read or to decide."""
     situation = steps.situation
     job = situation.job
-    if steps.is_partner_first or situation.is_disputed:
+    if steps.is_partner_first or situation.is_disputed or situation.probable_sender:
         return None
 
     if job.status == Status.OUTCOME_UNKNOWN:

@@ -72,6 +72,7 @@ class Task(Enum):
     DOWNLOAD = auto()
     RECONCILE = auto()
     MARK_AS_DELIVERED = auto()
+    MARK_AS_NOT_DELIVERED = auto()
     RECONCILE_EARLIER_EXPORT = auto()
     CORRECT = auto()
     DISMISS_UNCORRECTABLE = auto()
@@ -79,12 +80,18 @@ class Task(Enum):
     DISMISS_CANCELLED = auto()
     DISMISS_FOUND = auto()
     ASK_ABOUT_DISPUTE = auto()
-    ASK_ABOUT_FOUND_FILE = auto()
+    ASK_ABOUT_EARLIER_FILE = auto()
     ASK_TO_REMOVE_FILE = auto()
     ASK_BEFORE_SENDING = auto()
     APPLY_REMEDY = auto()
     REPLACE = auto()
     RUN_AGAIN = auto()
+
+
+OUTCOME_TASKS: Final = frozenset(
+    {Task.RECONCILE, Task.MARK_AS_DELIVERED, Task.MARK_AS_NOT_DELIVERED, Task.ASK_ABOUT_EARLIER_FILE, Task.CORRECT}
+)
+"""The tasks that settle whether a file has arrived."""
 
 
 class Advice(NamedTuple):
@@ -133,7 +140,8 @@ class NextSteps:
         if situation.job.status not in TERMINAL:
             return self._advise_on_hold()
         if situation.job.status == Status.OUTCOME_UNKNOWN:
-            return self._advise_on_unknown(situation)
+            sender = situation.probable_sender
+            return self._advise_on_refusal(sender) if sender else self._advise_on_unknown(situation)
         if situation.is_dismissed:
             return Advice(Task.NOTHING)
         if not situation.is_undelivered:
@@ -180,6 +188,17 @@ class NextSteps:
             step = self._offer_for_original("reconcile", "Reconcile the original")
         task = Task.MARK_AS_DELIVERED if unknown.has_clear_yes else Task.RECONCILE
         return Advice(task, step, "reconcile_exportjob", unknown)
+
+    def _advise_on_refusal(self, sender: Situation) -> Advice:
+        """Settle the earlier export first, or the partner's yes about its file would be taken for this one's."""
+        if sender.job.status == Status.OUTCOME_UNKNOWN:
+            return self._advise_on_unknown(sender)
+        if sender.job.status == Status.FAILED and not sender.is_disputed:
+            return self._advise_asking_about(sender)
+        # Only the original can be corrected while a replacement's outcome is unknown.
+        if sender.job.status == Status.FAILED and is_correctable(sender):
+            return self._advise_on_dispute(sender, self._offer_for_original("correct", "Correct the original"))
+        return Advice(Task.MARK_AS_NOT_DELIVERED, self.offer("reconcile"), "reconcile_exportjob")
 
     def _advise_on_hold(self) -> Advice:
         hold = self.situation.hold
@@ -252,12 +271,15 @@ class NextSteps:
         sender = conflict.possible_sender
         if sender is None:
             return Advice(Task.ASK_TO_REMOVE_FILE, subject=conflict.blocked)
+        return self._advise_asking_about(sender)
 
+    def _advise_asking_about(self, sender: Situation) -> Advice:
+        """Advise on an earlier export that is recorded as failed, but whose file may be in a replacement's way."""
         step = NextSteps(self.request, sender).correction
         if step:
             subject = "the original" if sender is self.situation.original else "the earlier replacement"
             step = StepLink(f"Ask the partner about {subject}", step.url)
-        return Advice(Task.ASK_ABOUT_FOUND_FILE, step, "reconcile_exportjob", sender)
+        return Advice(Task.ASK_ABOUT_EARLIER_FILE, step, "reconcile_exportjob", sender)
 
     @property
     def _must_ask_first(self) -> bool:
@@ -294,7 +316,7 @@ class NextSteps:
 
     @property
     def suggested(self) -> StepLink | None:
-        if self.is_partner_first and self.advice.task not in {Task.RECONCILE, Task.MARK_AS_DELIVERED, Task.CORRECT}:
+        if self.is_partner_first and self.advice.task not in OUTCOME_TASKS:
             return None
         return self.advice.step
 

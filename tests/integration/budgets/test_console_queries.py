@@ -24,7 +24,7 @@ from exports.privacy.subjects import Subject
 from exports.queue.holds import hold_for_review, hold_for_sources, hold_uncollected
 from exports.queue.problems import record_export_problem
 from exports.states import FailureReason
-from tests.support import transitions
+from tests.support import situations, transitions
 from tests.support.console.pages import sign_in_as, signed_in, text_of
 from tests.support.console.query_plans import capture_queries
 from tests.support.factories import (
@@ -212,6 +212,7 @@ STATES = (
     State(
         lambda partner: ExportFactory.create(destination=partner, reconciled_to_failed=True), "Marked as not delivered"
     ),
+    State(lambda partner: situations.refuse_replacement(situations.unknown(partner)), "Reconcile the original"),
     State(add_late_cancellation, "Too late to cancel"),
     State(add_disputed_delivery, "rejected the file"),
     State(late("schedules"), "Schedule late Partner No process"),

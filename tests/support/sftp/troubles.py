@@ -24,6 +24,8 @@ class TroubledServer:
     Attributes:
         breaks_at_rename: The connection breaks when a file gets its final name, and the partner's system takes it.
         loses_files: In that case, the file is lost instead.
+        keeps_files: In that case, the file stays in the folder instead.
+        refuses_renames: No file gets its final name.
         picked_up: The content of the files that the partner's system has taken, by name.
     """
 
@@ -31,6 +33,8 @@ class TroubledServer:
     is_full: bool = False
     breaks_at_rename: bool = False
     loses_files: bool = False
+    keeps_files: bool = False
+    refuses_renames: bool = False
     picked_up: list[tuple[str, bytes]] = field(default_factory=list)
 
     def add_partner(self, tenant: Tenant, name: str, **terms: Any) -> Destination:
@@ -50,14 +54,20 @@ class TroubledServer:
     async def before(self, request: str, _files: FlakyFiles) -> None:
         if self.is_full and request == "write":
             raise asyncssh.SFTPFailure(QUOTA_EXCEEDED)
+        if self.refuses_renames and request.endswith("rename"):
+            raise asyncssh.SFTPPermissionDenied("Permission denied")
 
     async def after(self, request: str, files: FlakyFiles) -> None:
         if self.breaks_at_rename and request.endswith("rename"):
-            path = self._list_complete_files()[-1]
-            if not self.loses_files:
-                self.picked_up.append((path.name, path.read_bytes()))
-            path.unlink()
+            if not self.keeps_files:
+                self._remove_latest_file()
             await files.drop()
+
+    def _remove_latest_file(self) -> None:
+        path = self._list_complete_files()[-1]
+        if not self.loses_files:
+            self.picked_up.append((path.name, path.read_bytes()))
+        path.unlink()
 
 
 @contextmanager

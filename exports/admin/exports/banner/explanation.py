@@ -178,8 +178,11 @@ def _describe_replacement(situation: Situation, *, is_cause_told: bool) -> Itera
         yield cancellation
     replacement = situation.replacement
     if replacement and replacement.created_at > situation.job.created_at:
-        waiting = situation.stoppable_replacement
-        fate = "is not needed" if waiting and waiting.is_not_needed else REPLACEMENT_FATES[replacement.status]
+        fate = REPLACEMENT_FATES[replacement.status]
+        if (waiting := situation.stoppable_replacement) and waiting.is_not_needed:
+            fate = "is not needed"
+        elif situation.refused_replacement:
+            fate = "their server refused"
         yield format_html('It has <a href="{}">a replacement</a>, which {}.', export_url(replacement.id), fate)
 
 

@@ -18,6 +18,7 @@ from exports.admin.exports.banner.explanation import (
 )
 from exports.admin.exports.banner.phrases import (
     NO_LONGER_PROVED,
+    PROBABLY_EARLIER,
     REPEAT_DELETED_CHANGES,
     announce_start,
     ask_partner,
@@ -32,6 +33,7 @@ from exports.admin.exports.banner.todo import (
     ask_to_accept,
     ask_to_delete,
     offer_to_cancel,
+    suggest,
     write_todo,
 )
 from exports.admin.exports.banner.types import Banner, Offer, Todo
@@ -179,6 +181,25 @@ def write_replacement_warning(steps: NextSteps, *, does_yes_stop_it: bool) -> Ba
     if does_yes_stop_it:
         todo = todo._replace(sentence=f"{todo.sentence} If they have the file, marking it as delivered stops it too.")
     return Banner("amber", heading, (twice,), todo)
+
+
+def write_refusal_warning(steps: NextSteps) -> Banner | None:
+    """Return the banner of the pages that ask about a refused replacement, or about its probable sender."""
+    situation = steps.situation
+    pair = situation.refused_replacement
+    if pair is None or situation.job not in pair:
+        return None
+    if situation.job == pair.probable_sender:
+        why = "If they have a file of this name, it is probably this earlier one."
+        return Banner("grey", "Their server refused the replacement", (why,))
+
+    link = LinkButton("Open the earlier export", export_url(pair.probable_sender.id), Style.LINK)
+    if steps.advice.task is Task.MARK_AS_NOT_DELIVERED:
+        todo = Todo("If their log shows only the earlier file, select “never received it” below.", (link,))
+    else:
+        todo = Todo("Settle the earlier export first.", (*suggest(steps.advice.step), link))
+    refusal = ("Their server refused this replacement.", PROBABLY_EARLIER)
+    return Banner("amber", "An earlier export has the same file name", refusal, todo)
 
 
 def offer_correction(steps: NextSteps) -> Offer | None:

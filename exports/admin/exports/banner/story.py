@@ -11,6 +11,7 @@ from exports.actor_names import ActorKind
 from exports.admin import status_text
 from exports.admin.base.formats import moment_tag
 from exports.admin.exports.banner.phrases import (
+    PROBABLY_EARLIER,
     announce_start,
     ask_partner,
     say_when_sending_began,
@@ -268,7 +269,7 @@ def _tell_unknown(situation: Situation) -> Story:
     cause = evidence_text.find_cause(history)
     promise = "" if situation.replacement not in {None, situation.job} else "We will not resend this file."
     news = find_latest_news(history)
-    why = (cause, news.sentence if news else "", promise)
+    why = (cause, news.sentence if news else "", PROBABLY_EARLIER if situation.probable_sender else "", promise)
     return Story("We don't know whether it arrived", why, news.title if news else cause.rstrip("."))
 
 

@@ -74,14 +74,14 @@ def write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch pe
 
     advice = steps.advice
     history = (advice.subject or situation).history
-    buttons = _suggest(advice.step)
+    buttons = suggest(advice.step)
     match advice.task:
         case Task.NOTHING if situation.job.status == Status.DELIVERING:
             return Todo(ask_to_accept(history), _offer_refusal_email(history))
         case Task.NOTHING:
             return NOTHING_TO_DO
         case Task.OPEN_OTHER_EXPORT:
-            return Todo(buttons=_suggest(advice.step, Style.SECONDARY))
+            return Todo(buttons=suggest(advice.step, Style.SECONDARY))
         case Task.REVIEW_SAFETY_CHECK:
             return Todo(_assign(steps, "review it, and release or cancel it"), buttons)
         case Task.MEND_CONNECTION:
@@ -97,10 +97,13 @@ def write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch pe
         case Task.DOWNLOAD:
             unless = "" if situation.status_badge is status_text.READY else ", unless you already have"
             return Todo(f"Download the file, and pass it on to {situation.job.destination.name}{unless}.", buttons)
-        case Task.RECONCILE | Task.ASK_ABOUT_FOUND_FILE:
+        case Task.RECONCILE | Task.ASK_ABOUT_EARLIER_FILE:
             return ask_and_pass_on(steps, history, advice.step)
         case Task.MARK_AS_DELIVERED:
             return Todo(_assign_marking(steps, advice.subject or situation), buttons)
+        case Task.MARK_AS_NOT_DELIVERED:
+            opening = "If they have only the earlier file,"
+            return Todo(_assign(steps, "mark this replacement as not delivered", opening), buttons)
         case Task.RECONCILE_EARLIER_EXPORT:
             return Todo("An earlier export of this mailing may have arrived, so have that reconciled first.", buttons)
         case Task.CORRECT:
@@ -153,7 +156,7 @@ def _write_cancelled_replacement_todo(steps: NextSteps, request: CancellationReq
     refusal = ask_to_accept(situation.history)
     advice = _assign(steps, "replace it", "If it should be sent after all,")
     if not situation.may_have_arrived:
-        return Todo(join_sentences(refusal, advice), _suggest(step))
+        return Todo(join_sentences(refusal, advice), suggest(step))
 
     # Whoever cancelled may have heard that the partner has found the first file.
     requester = request.requested_by
@@ -162,7 +165,7 @@ def _write_cancelled_replacement_todo(steps: NextSteps, request: CancellationReq
     cancellation = say_who(
         request, "cancelled it" if request.job_id == situation.job.id else "cancelled the replacement"
     )
-    return Todo(join_sentences(cancellation, advice, refusal), _suggest(step, Style.SECONDARY))
+    return Todo(join_sentences(cancellation, advice, refusal), suggest(step, Style.SECONDARY))
 
 
 def _write_recall_todo(steps: NextSteps) -> Todo:
@@ -179,7 +182,7 @@ def _write_recall_todo(steps: NextSteps) -> Todo:
         buttons += _offer_to_close(export_url(job.id, "cancel_recall"), RecallState, "Let them use the file")
     elif names := name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions):
         sentence = join_sentences(sentence, f"Tell {names} when you have.")
-    return Todo(sentence, (*buttons, *_suggest(steps.suggested, Style.LINK)))
+    return Todo(sentence, (*buttons, *suggest(steps.suggested, Style.LINK)))
 
 
 def _write_repair_todo(steps: NextSteps, repair: ListRepair, email: str) -> Todo:
@@ -198,7 +201,7 @@ def _write_repair_todo(steps: NextSteps, repair: ListRepair, email: str) -> Todo
             _offer_to_pause(steps),
         ),
     )
-    suggestion = _suggest(steps.suggested, Style.LINK)
+    suggestion = suggest(steps.suggested, Style.LINK)
     if not steps.may_cancel:
         names = name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions)
         return Todo(f"Tell {names} when you have done both." if names else "", suggestion, parts)
@@ -245,7 +248,7 @@ def _write_duplicate_todo(steps: NextSteps, duplicate: Duplicate) -> Todo:
         buttons += _offer_to_close(export_url(job.id, "sent_twice"), DuplicateState, "No need")
     elif names := name_colleagues(steps.request, job.tenant_id, *CLOSES_DUPLICATES):
         sentence = join_sentences(sentence, f"Tell {names} when you have.")
-    return Todo(sentence, (*buttons, *_suggest(steps.suggested, Style.LINK)))
+    return Todo(sentence, (*buttons, *suggest(steps.suggested, Style.LINK)))
 
 
 def _offer_to_close(url: str, states: type[RecallState | DuplicateState], not_needed_label: str) -> list[Button]:
@@ -283,7 +286,7 @@ def ask_and_pass_on(steps: NextSteps, history: History, step: StepLink | None = 
     if history.control_file_names:
         question = join_sentences(question, format_html("Ask about {} too.", name_control_files(history)))
     if step:
-        return Todo(join_sentences(question, "Then record their answer."), _suggest(step))
+        return Todo(join_sentences(question, "Then record their answer."), suggest(step))
 
     names = name_colleagues(steps.request, history.job.tenant_id, "reconcile_exportjob")
     then = f"Then tell {names}, who can record the answer."
@@ -391,5 +394,5 @@ def _assign_correction(steps: NextSteps, disputed: History) -> str:
     return join_sentences(rule, notice.sentence, *notice.notes)
 
 
-def _suggest(step: StepLink | None, style: Style = Style.PRIMARY) -> tuple[Button, ...]:
+def suggest(step: StepLink | None, style: Style = Style.PRIMARY) -> tuple[Button, ...]:
     return (LinkButton(step.label, step.url, style, is_suggested=True),) if step else ()
