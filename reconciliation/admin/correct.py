@@ -1,8 +1,9 @@
 """The pages for an outcome that may have been recorded wrongly (invariant I6)."""
 
-from typing import Any
+from typing import Any, Final
 
 from django.http import HttpRequest
+from django.urls import reverse
 
 from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
 from exports.admin.base.access import may
@@ -10,14 +11,19 @@ from exports.admin.base.colleagues import advise, ask_second_person
 from exports.admin.base.views import Notice
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
+from exports.contracts.versions import read_contract
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_case
+from exports.queries.deltas import ListRepair, choose_list_repair
 from exports.queries.history import History
 from exports.states import EventKind, Status
 from reconciliation.actions import Decision, DecisionResult, correct_outcome, find_other_replacement
 from reconciliation.admin.answer_page import AnswerPage
 from reconciliation.case import describe_needed_proof
 from reconciliation.corrections import accepts_unproved_answer
+
+ARRIVAL_IS_PROVED: Final = "Our records prove that this file arrived."
+CANNOT_SEND: Final = "Nothing can be sent to this partner at present."
 
 
 class CorrectView(AnswerPage):
@@ -42,15 +48,40 @@ class CorrectView(AnswerPage):
         return context
 
     def _warn_of_proof(self) -> Notice:
-        sentence = "Our records prove that this file arrived."
+        job = self.record
+        contract = read_contract(job.destination.active_contract_id)
+        if self.history.is_delta and contract and contract.only_changes:
+            return self._advise_on_lost_changes()
+
         advice = "If they have lost it, the record is right, and the file needs to be sent again."
         if step := self.steps.offer("again"):
-            return Notice("amber", sentence, (advice,), (("Run this export again", step.url),))
-        if not (self.record.tenant.is_active and self.record.destination.is_enabled):
-            advice += " Nothing can be sent to this partner at present."
+            return Notice("amber", ARRIVAL_IS_PROVED, (advice,), (("Run this export again", step.url),))
+        if not self._can_send:
+            advice += f" {CANNOT_SEND}"
         elif not may(self.request, "add_exportjob"):
-            advice += " " + advise(self.request, self.record.tenant_id, "add_exportjob", "run this export again")
-        return Notice("amber", sentence, (advice,))
+            advice += " " + advise(self.request, job.tenant_id, "add_exportjob", "run this export again")
+        return Notice("amber", ARRIVAL_IS_PROVED, (advice,))
+
+    def _advise_on_lost_changes(self) -> Notice:
+        """Never suggest "Run again": the next delta takes this one's changes for delivered (invariant I12)."""
+        job = self.record
+        notes = ["If they have lost it, the record is right, but a new export alone does not repeat its changes."]
+        if not self._can_send:
+            return Notice("amber", ARRIVAL_IS_PROVED, (*notes, CANNOT_SEND))
+
+        deed = "use “Resend all contacts” for this partner, and then start an export"
+        notes.append(advise(self.request, job.tenant_id, "add_exportjob", deed))
+        if choose_list_repair(job) is ListRepair.REPLACE_LIST:
+            request = f"ask {job.destination.name} to replace their list with the new file"
+            notes.append(f"We can no longer repeat all its removals, so also {request}.")
+
+        link = ("Resend all contacts", reverse("admin:exports_destination_resend", args=[job.destination_id]))
+        links = (link,) if may(self.request, "add_exportjob") else ()
+        return Notice("amber", ARRIVAL_IS_PROVED, tuple(notes), links)
+
+    @property
+    def _can_send(self) -> bool:
+        return self.record.tenant.is_active and self.record.destination.is_enabled
 
     def decide(self, decision: Decision, **_: Any) -> DecisionResult:
         return correct_outcome(decision)

@@ -203,6 +203,8 @@ def _write_note(situation: Situation, repeated_name: str | None) -> str:
         answer = find_partner_answer(denied)
         if news := answer and describe_news(answer, denied):
             note = f"Never received ({news.source})"
+            if news.detail:
+                note = f"{note}. {news.detail}"
     if repeated_name is not None:
         other = f"“{repeated_name}”" if repeated_name else "another export"
         note = f"{note.rstrip('.')}. Same people as {other}."

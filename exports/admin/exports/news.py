@@ -3,7 +3,7 @@
 The banner, the timeline and the pages that ask the partner all say it in these sentences.
 """
 
-from itertools import takewhile
+from itertools import dropwhile, takewhile
 from typing import NamedTuple, assert_never
 
 from django.utils.html import format_html
@@ -11,7 +11,7 @@ from django.utils.html import format_html
 from exports.admin.base.formats import moment_tag
 from exports.admin.exports.partner_message import name_holder
 from exports.delivery import evidence
-from exports.delivery.statements import describe_differences, find_current_statement
+from exports.delivery.statements import describe_differences
 from exports.models import ExportAttemptEvent
 from exports.queries import evidence_text
 from exports.queries.delivery_case import read_expected_file
@@ -115,9 +115,11 @@ def _describe_report(
     sent = read_expected_file(history.job)
     match record:
         case evidence.PartnerStatement(received=False):
-            return News(f"{partner} says that it never arrived")
+            return News(f"{partner} says that it never arrived", detail=_mention_earlier_yes(record, history))
         case evidence.PartnerStatement() if sent and (differences := describe_differences(record, sent)):
             return News(f"{partner} describes another file than the one that we sent", detail=differences)
+        case evidence.PartnerStatement(lacks_control_files=True) if _has_control_file_followed(record, history):
+            return News(f"{partner} said that only the control file was missing", detail="We have delivered it since.")
         case evidence.PartnerStatement(lacks_control_files=True):
             return News(f"{partner} says that only the control file is missing")
         case evidence.PartnerStatement():
@@ -132,14 +134,32 @@ def _describe_report(
 
 
 def _describe_doubt(answer: evidence.Document, history: History) -> News:
-    """Keep an earlier yes in view if the doubt may be only about the control file. It warns of a second file."""
-    partner = name_holder(history.job)
-    earlier_records = list(takewhile(lambda record: record is not answer, history.attempt_evidence))
-    earlier = find_current_statement(earlier_records)
-    if earlier and earlier.received and history.control_file_names:
-        reminder = f"They said earlier that they have a data file (“{earlier.reference}”)."
-        return News(f"{partner} could not tell whether all of it arrived", detail=reminder)
-    return News(f"{partner} could not tell whether it arrived")
+    reminder = _mention_earlier_yes(answer, history)
+    # After a yes, their doubt may be only about the control file.
+    subject = "all of it" if reminder and history.control_file_names else "it"
+    return News(f"{name_holder(history.job)} could not tell whether {subject} arrived", detail=reminder)
+
+
+def _mention_earlier_yes(answer: evidence.Evidence, history: History) -> str:
+    """Keep any yes in view that `answer` takes back, because a partner that no longer finds a file may have used it."""
+    newest_first = reversed(history.attempt_evidence)
+    for earlier in dropwhile(lambda record: record != answer, newest_first):
+        if isinstance(earlier, evidence.PartnerStatement) and earlier.received:
+            claim = "they have a data file" if history.control_file_names else "it arrived"
+            return f"They said earlier that {claim} (“{earlier.reference}”)."
+    return ""
+
+
+def _has_control_file_followed(report: evidence.PartnerStatement, history: History) -> bool:
+    """Return whether the latest try since `report` has delivered every control file that it set out to."""
+    newest_first = reversed(history.attempt_evidence)
+    for later in takewhile(lambda record: record != report, newest_first):
+        if isinstance(later, evidence.Published):
+            return all(
+                file.response.reply is evidence.Reply.ACCEPTED or file.after.found is evidence.Found.PRESENT
+                for file in later.files
+            )
+    return False
 
 
 def _describe_sighting(seen: evidence.StatResult, history: History) -> News | None:

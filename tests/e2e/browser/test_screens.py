@@ -132,7 +132,7 @@ def test_cancelling_in_time_and_too_late(
     look(team.visit("omar", delivered), "17-delivered", f"Sent by mistake? Ask Minster Print ({PIA}) not to use it.")
     with omar.page.expect_navigation():
         omar.page.get_by_role("link", name="It was a mistake").click()
-    look(omar, "17b-mistake", "Was “Winter offer” a mistake?")
+    look(omar, "17b-mistake", "Was “Winter offer” to Minster Print a mistake?")
     omar.page.get_by_label("Reason").fill("Wrong segment")
     press(omar, "Record the mistake")
     advice = f"Ask Minster Print ({PIA}) to delete {short_name(delivered)} without using it."

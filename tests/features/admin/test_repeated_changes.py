@@ -14,11 +14,11 @@ from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_due_destinations
 from tests.support import decisions
 from tests.support.console.banners import read_banner
-from tests.support.console.pages import find_suggested, list_export_ids, submit_form, text_of
+from tests.support.console.pages import find_suggested, list_export_ids, sign_in_with_all_roles, submit_form, text_of
 from tests.support.contacts import delete, import_text
 from tests.support.deltas import DELTA_TERMS, PEOPLE, build_list, read_changes
 from tests.support.factories import ContractFactory, ExportFactory
-from tests.support.letter_shop import LetterShop
+from tests.support.letter_shop import LetterShop, send_from_console
 from tests.support.privacy import erase, expire_retention_period, process_requests, suppress
 from tests.support.rewinds import finish_review, rewind_database
 from tests.support.roles import RoleClient, run_as
@@ -144,6 +144,48 @@ def test_recall_stays_open_if_a_removal_was_erased_since_its_banner(shop: Letter
     assert "Nothing was recorded" in text_of(page)
     assert "replace their list" in read_banner(page)
     assert Recall.objects.get().state == RecallState.OPEN
+
+
+def follow_advice_on_lost_file(shop: LetterShop, lost: ExportJob) -> tuple[str, ExportJob]:
+    """Return the text of "Correct", and the export that follows its advice."""
+    user = sign_in_with_all_roles(shop.tenant)
+    page = user.get(export_url(lost.id, "correct"))
+    (url,) = re.findall(r'href="([^"]*)">Resend all contacts<', page.text)
+    submit_form(user, url, reason="They lost a file")
+    return text_of(page), send_from_console(user, shop.destination, shop.worker)
+
+
+def test_advice_on_a_lost_file_repeats_its_removals(shop: LetterShop) -> None:
+    first = shop.export()
+    suppress(shop.tenant, external_id="ann")
+
+    advice, repeat = follow_advice_on_lost_file(shop, shop.export())
+
+    assert "Run this export again" not in advice
+    assert "replace their list" not in advice
+    assert build_list(shop, first, repeat) == PEOPLE.keys() - {"ann"}
+
+
+def test_list_is_replaced_if_a_lost_file_removed_an_erased_person(shop: LetterShop) -> None:
+    first = shop.export()
+    erase(shop.tenant, external_id="ann")
+    lost = shop.export()
+    process_requests()
+
+    advice, repeat = follow_advice_on_lost_file(shop, lost)
+
+    assert "ann" in build_list(shop, first, repeat)
+    assert "ask Letter shop to replace their list with the new file" in advice
+    assert build_list(shop, repeat) == PEOPLE.keys() - {"ann"}
+
+
+def test_advice_on_a_lost_file_names_who_may_resend(shop: LetterShop) -> None:
+    shop.sign_in_as("Export operators", username="olga")
+
+    page = shop.sign_in_as("Reconciliation staff").get(export_url(shop.export().id, "correct"))
+
+    assert "Ask olga to use “Resend all contacts” for this partner, and then start an export." in text_of(page)
+    assert "/resend/" not in page.text
 
 
 def test_first_file_after_a_restore_removes_the_objectors(shop: LetterShop) -> None:

@@ -7,7 +7,7 @@ from exports.models import Destination, Dismissal
 from exports.support.dates import format_utc
 from tests.support import situations, transitions
 from tests.support.console.bulk_reconciliation import open_form
-from tests.support.console.pages import EXPORTS, run_bulk_actions, submit_form, text_of
+from tests.support.console.pages import EXPORTS, run_bulk_actions, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.docs.banner_situations import CONTROL_FILE, let_expire, start_under, stored
 from tests.support.factories import ExportFactory
@@ -91,3 +91,13 @@ def test_dismissing_several_leaves_a_dispute(operator: RoleClient, approved_dest
     run_bulk_actions()
 
     assert Dismissal.objects.get().job_id == failed.id
+
+
+def test_approver_sees_a_yes_that_the_partner_has_taken_back(approved_destination: Destination) -> None:
+    job = situations.save_yes(situations.unknown(approved_destination))
+    situations.mark_as_not_delivered(situations.save_no(job))
+    approver = sign_in_as("Export replacement approvers", job.tenant)
+    form_for_several = approver.post(f"{EXPORTS}many/?kind=replace", {"job": job.id})["Location"]
+
+    for url in (f"{EXPORTS}{job.id}/replace/", form_for_several):
+        assert "They said earlier that it arrived (“Pia by phone”)." in text_of(approver.get(url))

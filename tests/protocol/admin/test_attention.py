@@ -1,6 +1,7 @@
 """Tests for the list of exports under "Needs attention"."""
 
 import json
+import re
 from typing import get_args
 
 import pytest
@@ -16,7 +17,15 @@ from exports.queue.holds import hold_for_review
 from exports.states import Status
 from reconciliation.actions import add_evidence
 from tests.support import decisions, situations, transitions
-from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, sign_in_as, submit_form, text_of
+from tests.support.console.pages import (
+    EXPORTS,
+    fields_of,
+    list_export_ids,
+    run_bulk_actions,
+    sign_in_as,
+    submit_form,
+    text_of,
+)
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, HoldFactory
 from tests.support.queries import get_attempt_id
@@ -243,3 +252,22 @@ def test_waiting_exports_lead_to_what_holds_them(tenant: Tenant) -> None:
         refused.name: "Check connection details",
         down.name: "Open partner",
     }
+
+
+@pytest.mark.parametrize("is_for_several", [False, True])
+def test_dismissal_reason_with_line_breaks_may_fill_its_box(
+    operator: RoleClient, destination: Destination, *, is_for_several: bool
+) -> None:
+    job = ExportFactory.create(destination=destination, failed=True)
+    url = f"{EXPORTS}{job.id}/dismiss/"
+    if is_for_several:
+        url = operator.post(f"{EXPORTS}many/?kind=dismiss", {"job": job.id})["Location"]
+    (limit,) = re.findall(r'<textarea[^>]* maxlength="(\d+)"', operator.get(url).text)
+    typed = ("Wrong people\n" * 20).ljust(int(limit), "!")
+    posted = typed.replace("\n", "\r\n")
+
+    assert submit_form(operator, url, reason=f"{posted}!").status_code == 400
+    assert submit_form(operator, url, reason=posted).status_code == 302
+    run_bulk_actions()
+
+    assert Dismissal.objects.get().reason == typed

@@ -3,7 +3,6 @@
 Each cancellation request is recorded once, and its outcome is shown (invariant I9).
 """
 
-import re
 import uuid
 from collections.abc import Callable
 from typing import Any
@@ -15,7 +14,7 @@ from django.db import connections
 from exports.admin.exports.urls import export_url
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
 from exports.states import CancellationOutcome
-from tests.support.console.pages import EXPORTS, fields_of, run_bulk_actions, sign_in_as, submit_form, text_of
+from tests.support.console.pages import fields_of, sign_in_as, text_of
 from tests.support.console.text_rules import find_repeated_sentences
 from tests.support.database.sessions import session
 from tests.support.factories import ExportFactory
@@ -233,20 +232,3 @@ def test_export_page_shows_only_the_outcome_of_the_users_own_request_for_it(
         page = operator.get(export_url(job.id), {"cancellation": str(request_id)})
         assert page.status_code == 200
         assert ("Your request came too late" in text_of(page)) == (request_id == own)
-
-
-@pytest.mark.parametrize("is_for_several", [False, True])
-def test_reason_with_line_breaks_may_fill_its_box(
-    operator: RoleClient, destination: Destination, *, is_for_several: bool
-) -> None:
-    job = ExportFactory.create(destination=destination)
-    url = operator.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id})["Location"] if is_for_several else get_url(job)
-    (limit,) = re.findall(r'<textarea[^>]* maxlength="(\d+)"', operator.get(url).text)
-    typed = ("Wrong people\n" * 20).ljust(int(limit), "!")
-    posted = typed.replace("\n", "\r\n")
-
-    assert submit_form(operator, url, reason=f"{posted}!").status_code == 400
-    assert submit_form(operator, url, reason=posted).status_code == 302
-    run_bulk_actions()
-
-    assert CancellationRequest.objects.get().reason == typed

@@ -12,7 +12,7 @@ from exports.models import ExportJob, Tenant
 from exports.states import Status
 from reconciliation.polling import poll_due_destinations
 from tests.support import situations, transitions
-from tests.support.console.banners import fetch_banner, give_answer, read_choice
+from tests.support.console.banners import fetch_banner, give_answer, read_banner, read_choice
 from tests.support.console.bulk_reconciliation import confirm, format_sha256sum, list_names, open_form, preview
 from tests.support.console.pages import fields_of, sign_in_as, text_of
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
@@ -100,6 +100,22 @@ def test_control_file_is_delivered_and_our_records_are_then_enough(
 
     assert recipient.list_files() == [f"{job.expected_file_name}.fin"]
     assert read_choice(staff.get(url), "none").button == "Mark as delivered"
+
+
+def test_pages_say_that_the_control_file_was_delivered_since(
+    staff: RoleClient, job: ExportJob, recipient: Recipient
+) -> None:
+    approver = sign_in_as(APPROVERS, job.tenant)
+    give_answer(staff, export_url(job.id, "reconcile"), statement="incomplete", evidence_ref="Pia by phone")
+    assert "only the control file is missing" in fetch_banner(approver, job)
+
+    run_as("acknowledger", poll_due_destinations)
+
+    assert recipient.list_files() == [f"{job.expected_file_name}.fin"]
+    for page in ("change", "replace"):
+        banner = read_banner(approver.get(export_url(job.id, page)))
+        assert "We have delivered it since." in banner
+        assert "is missing" not in banner
 
 
 def test_acknowledgment_leaves_nothing_to_ask(staff: RoleClient, job: ExportJob) -> None:
