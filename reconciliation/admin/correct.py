@@ -81,7 +81,7 @@ class CorrectView(AnswerPage):
 
     @property
     def _can_send(self) -> bool:
-        return self.record.tenant.is_active and self.record.destination.is_enabled
+        return bool(self.record.tenant.is_active and self.record.destination.is_enabled)
 
     def decide(self, decision: Decision, **_: Any) -> DecisionResult:
         return correct_outcome(decision)

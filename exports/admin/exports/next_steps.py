@@ -422,7 +422,7 @@ def list_next_steps(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[Nex
 
     Only these rows take queries of their own:
 
-    - One whose record is in doubt.
+    - One whose record is in doubt, or a refused replacement that casts doubt on a recorded failure.
     - An unknown outcome with a saved yes, a control file and a waiting replacement.
     - A failed delivery whose proof needs other records: a replaced file, files of the same name, or a row count.
     - A failure that its contract's encoding may have caused. The result of that search is cached.

@@ -206,7 +206,7 @@ STATES = (
     State(add_uncollected_file, "has not collected the previous file"),
     State(add_wait_for_sources, "The CRM is being read"),
     State(add_guarded_export, "No contacts"),
-    State(lambda partner: ExportFactory.create(destination=partner, publish_timed_out=True), "Reconcile"),
+    State(lambda partner: ExportFactory.create(destination=partner, publish_timed_out=True), "connection broke"),
     State(add_failure_with_list, "The file could not be built"),
     State(add_failure_under_earlier_contract, "Sending ended before its result was recorded"),
     State(
