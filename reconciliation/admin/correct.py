@@ -65,15 +65,15 @@ class CorrectView(AnswerPage):
     def _advise_on_lost_changes(self) -> Notice:
         """Never suggest "Run again": the next delta takes this one's changes for delivered (invariant I12)."""
         job = self.record
-        notes = ["If they have lost it, the record is right, but a new export alone does not repeat its changes."]
+        notes = ["If they have lost it, their list is out of date, because each file has only the latest changes."]
         if not self._can_send:
             return Notice("amber", ARRIVAL_IS_PROVED, (*notes, CANNOT_SEND))
 
-        deed = "use “Resend all contacts” for this partner, and then start an export"
+        deed = "use “Resend all contacts”, and then start an export from the partner's page"
         notes.append(advise(self.request, job.tenant_id, "add_exportjob", deed))
         if choose_list_repair(job) is ListRepair.REPLACE_LIST:
-            request = f"ask {job.destination.name} to replace their list with the new file"
-            notes.append(f"We can no longer repeat all its removals, so also {request}.")
+            request = f"Also ask {job.destination.name} to replace their list with the new file."
+            notes.append(f"{request} Otherwise they keep people whom the lost file removed.")
 
         link = ("Resend all contacts", reverse("admin:exports_destination_resend", args=[job.destination_id]))
         links = (link,) if may(self.request, "add_exportjob") else ()

@@ -22,16 +22,16 @@ CANNOT_TAKE_BACK: Final = (
     "We cannot take these files back. If one was a mistake, ask that partner to delete it without using it."
 )
 WILL_ASK_FOR_DELETION: Final = (
-    "We cannot take these files back. If you go on, Needs attention will list each one that may have arrived, "
-    "and say whom to ask to delete it. If a file should be used, go back and leave it out."
+    "We cannot take these files back. If you go on, “Needs attention” will tell your team to have them deleted. "
+    "If they were meant to be sent, go back and select only the others."
 )
 ONLY_NOTED: Final = (
-    "Your request is only noted in their timelines, and asks nobody to delete them. "
+    "These stay as they are: we only note your request, and ask nobody to delete them. "
     "If one was a mistake, open it and click “It was a mistake”."
 )
 FAILURES_ARE_WITHDRAWN: Final = (
     "Those that have failed will count as withdrawn, so we stop suggesting that you send them again. "
-    "That takes none off Needs attention, and they can still be sent again one by one."
+    "Any that are under “Needs attention” stay listed, and can still be sent again one by one."
 )
 
 

@@ -184,7 +184,7 @@ def test_advice_on_a_lost_file_names_who_may_resend(shop: LetterShop) -> None:
 
     page = shop.sign_in_as("Reconciliation staff").get(export_url(shop.export().id, "correct"))
 
-    assert "Ask olga to use “Resend all contacts” for this partner, and then start an export." in text_of(page)
+    assert "Ask olga to use “Resend all contacts”, and then start an export" in text_of(page)
     assert "/resend/" not in page.text
 
 

@@ -135,7 +135,7 @@ def _write_replace_banner(steps: NextSteps) -> Banner:
     if is_suggested and (undenied := situation.undenied_deliveries):
         todo = ask_and_pass_on(steps, undenied[-1].history)
     elif is_suggested and situation.unproved_deliveries and not situation.replacement_cancellation:
-        todo = Todo("If you trust their answer, send the replacement below.")
+        todo = Todo("If you trust that it never arrived, send the replacement below.")
     elif is_suggested:
         todo = ask_before_sending(situation)
     return Banner("amber", heading, tuple(why), todo)
@@ -190,16 +190,17 @@ def write_refusal_warning(steps: NextSteps) -> Banner | None:
     if pair is None or situation.job not in pair:
         return None
     if situation.job == pair.probable_sender:
-        why = "If they have a file of this name, it is probably this earlier one."
-        return Banner("grey", "Their server refused the replacement", (why,))
+        why = "Their server refused the replacement. If they have a file of this name, it is probably this one."
+        return Banner("grey", "This page is about the earlier file", (why,))
 
     link = LinkButton("Open the earlier export", export_url(pair.probable_sender.id), Style.LINK)
     if steps.advice.task is Task.MARK_AS_NOT_DELIVERED:
-        todo = Todo("If their log shows only the earlier file, select “never received it” below.", (link,))
+        question = "Ask whether their server's log shows only the earlier file."
+        todo = Todo(f"{question} If so, select “never received it” below.", (link,))
     else:
-        todo = Todo("Settle the earlier export first.", (*suggest(steps.advice.step), link))
+        todo = Todo("Deal with the earlier export first.", (*suggest(steps.advice.step), link))
     refusal = ("Their server refused this replacement.", PROBABLY_EARLIER)
-    return Banner("amber", "An earlier export has the same file name", refusal, todo)
+    return Banner("amber", "This page is about the replacement", refusal, todo)
 
 
 def offer_correction(steps: NextSteps) -> Offer | None:
