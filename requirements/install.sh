@@ -1,22 +1,24 @@
 #!/bin/sh
 # Usage: install.sh base demo ...
 # Creates .venv and installs the named sets of requirements, as wheels with verified hashes.
-# BASE_PYTHON selects the interpreter for a new .venv. The default is the newest supported version on PATH.
+# BASE_PYTHON selects the interpreter for a new .venv. The default is the first that find_python finds on PATH.
 set -eu
 cd "$(dirname "$0")/.."
 
 is_supported() {
-    "$1" -c 'import sys, venv, ensurepip; sys.exit(not (3, 11) <= sys.version_info < (3, 15))' 2>/dev/null
+    "$1" -c 'import sys, venv, ensurepip; sys.exit(not (3, 11) <= sys.version_info < (3, 16))' 2>/dev/null
 }
 
 find_python() {
-    for name in ${BASE_PYTHON:-python3.14 python3.13 python3.12 python3.11 python3}; do
+    # 3.15 comes after the older versions, because Django 5.2 and Celery do not list it as supported.
+    for name in ${BASE_PYTHON:-python3.14 python3.13 python3.12 python3.11 python3.15 python3}; do
         if is_supported "$name"; then
             command -v "$name"
             return
         fi
     done
-    echo "Python 3.11 to 3.14 with the venv module is required. Install it, or set BASE_PYTHON to its path." >&2
+    echo "Python 3.11 to 3.15 with the venv module is required. Install it, or set BASE_PYTHON to its path." >&2
+    echo "One way to get it: install uv (https://docs.astral.sh/uv/), and run 'uv python install 3.14'." >&2
     return 1
 }
 

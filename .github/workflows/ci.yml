@@ -26,6 +26,7 @@ jobs:
           - { step: test, python: "3.12", minutes: 30 }
           - { step: test, python: "3.13", minutes: 30 }
           - { step: test, python: "3.14", minutes: 30 }
+          - { step: test, python: "3.15", minutes: 30 }
           - { step: checks, python: "3.11", minutes: 30 }
           - { step: slow, python: "3.11", minutes: 90 }
     container:
