@@ -50,11 +50,25 @@ def _is_json_endpoint(request: HttpRequest) -> bool:
     return request.path.startswith(("/api/", "/healthz/"))
 
 
-def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:
+def _render_error(status: int) -> HttpResponse:
+    # Rendered without the request, because its context processors may have raised the error, and would do so again:
+    # on an account page, `console_header()` raises Http404 for an unknown tenant.
+    return HttpResponse(render_to_string(f"{status}.html"), status=status)
+
+
+def handler400(*_: Any, **__: Any) -> HttpResponse:
+    return _render_error(400)
+
+
+def handler403(*_: Any, **__: Any) -> HttpResponse:
+    return _render_error(403)
+
+
+def handler404(request: HttpRequest, *_: Any, **__: Any) -> HttpResponse:
     """Return a 404 response: JSON for the API and health checks, otherwise HTML."""
     if _is_json_endpoint(request):
         return errors.not_found(request)
-    return defaults.page_not_found(request, exception)
+    return _render_error(404)
 
 
 def handler500(request: HttpRequest, **_: Any) -> HttpResponse:

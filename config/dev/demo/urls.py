@@ -6,6 +6,8 @@ from django.urls import path
 from config import urls
 from config.dev.demo.scenarios import start_scenario
 
+handler400 = urls.handler400
+handler403 = urls.handler403
 handler404 = urls.handler404
 handler500 = urls.handler500
 urlpatterns = [

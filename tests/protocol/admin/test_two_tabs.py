@@ -3,8 +3,10 @@
 import re
 from html import unescape
 from typing import Any
+from unittest.mock import patch
 
 import pytest
+from django.core.exceptions import BadRequest, PermissionDenied
 from django.urls import reverse
 
 from exports.admin.exports.urls import export_url
@@ -184,3 +186,25 @@ def test_all_organizations_are_only_those_of_today(member: RoleClient) -> None:
 
     assert find_tenants_of_exports(fetch_in_background(member, page, EXPORTS)) == {"Birch"}
     assert find_tenants_of_exports(download(member, page)) == {"Birch"}
+
+
+@pytest.mark.parametrize("page", ["password/", "second-factor/", "sessions/", "logout/", "no-such-page/"])
+def test_account_page_is_not_found_for_an_unknown_organization(member: RoleClient, page: str) -> None:
+    path = f"/admin/account/{page}"
+    foreign_id = str(TenantFactory.create().id)
+
+    for response in (member.get(path, {"_page_tenant": "x"}), member.get(path, headers={"X-Tenant": foreign_id})):
+        assert response.status_code == 404
+        assert "Page not found" in text_of(response)
+
+
+def test_account_form_is_not_shown_again_for_an_unknown_organization(member: RoleClient) -> None:
+    assert member.post("/admin/account/password/", {"_tenant": "x"}).status_code == 404
+
+
+@pytest.mark.parametrize(("error", "status"), [(BadRequest, 400), (PermissionDenied, 403)])
+def test_unknown_organization_breaks_no_other_error_page(
+    member: RoleClient, error: type[Exception], status: int
+) -> None:
+    with patch("allauth.account.views.PasswordChangeView.get", side_effect=error):
+        assert member.get("/admin/account/password/", {"_page_tenant": "x"}).status_code == status
