@@ -17,6 +17,7 @@ PAGES: Final = {
     "import": "imports/",
     "schedule": "exports/schedule/",
     "webhook": "exports/subscription/",
+    "token": ATTENTION_PAGE,
 }
 """Maps an event's subject to its console page. Not URL names, because `reverse()` would load the whole console."""
 RECORD_PAGES: Final = {
@@ -24,6 +25,7 @@ RECORD_PAGES: Final = {
     "contract": "exports/destinationcontract/{}/change/",
     "import": "imports/{}/",
     "schedule": "exports/schedule/{}/change/",
+    "token": ATTENTION_PAGE,  # A token has no page of its own.
 }
 """The pages that replace those in `PAGES` if a message is about one record."""
 
@@ -187,6 +189,13 @@ class FeedKind(StrEnum):
         PROBLEM,
         "PGP key expires",
         "{detail} Later exports are held. Ask the partner for a new key.",
+    )
+    TOKEN_EXPIRING = (
+        "token.Expiring",
+        PROBLEM,
+        "API token expires",
+        "After that, its requests are refused, including any opt-outs. Exports are not held.",
+        Duty(("change_client",), "Have the client switched to a new token, and then revoke this one."),
     )
     MISSED = (
         "schedule.Missed",

@@ -25,6 +25,7 @@ from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import find_remedy_link, freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
+from exports.admin.team.clients import list_expiring_tokens
 from exports.contracts.versions import load_versions_without_terms
 from exports.models import Destination
 from exports.operations.health import OUTAGES, Stall, Work
@@ -125,6 +126,7 @@ PROVIDERS: Final[list[Provider]] = [
     list_stalls,
     _list_blocked_partners,
     _list_expiring_keys,
+    list_expiring_tokens,
     list_waiting_requests,
     list_missing_addresses,
     list_import_problems,

@@ -37,7 +37,8 @@ MAX_BODY_BYTES: Final = 1024 * 1024
 class ClientTokenAuthentication(TokenAuthentication):
     """Authenticates an API client by the hash of its token.
 
-    The client and its tenants are loaded in one query. All invalid tokens get the same response.
+    The client and its tenants are loaded in one query. Unknown and revoked tokens, and those of an inactive
+    client, all get the same response.
     """
 
     def authenticate(self, request: Request) -> tuple[Client, ClientToken] | None:
@@ -54,8 +55,10 @@ class ClientTokenAuthentication(TokenAuthentication):
         rows = ClientToken.objects.select_related("client").annotate(tenant_ids=ArrayAgg("client__tenants", default=[]))
         token = rows.filter(digest=ClientToken.digest_of(key)).first()
         now = timezone.now()
-        if token is None or token.has_expired or not token.client.is_active:
+        if token is None or not token.client.is_active:
             raise AuthenticationFailed("Invalid token.")
+        if token.has_expired:
+            raise AuthenticationFailed("The token has expired. Ask an administrator for a new one.")
         if token.used_at is None or token.used_at <= now - LAST_USE_INTERVAL:
             ClientToken.objects.filter(digest=token.digest).update(used_at=now)
         return token.client, token

@@ -296,6 +296,10 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "auth_group_permissions": READ,
         "auth_permission": READ,
         "django_content_type": READ,
+        # It warns of expiring API tokens, but must not read their digests.
+        "api_tokens": {"SELECT": "request_id prefix client_id created_at expires_at used_at"},
+        "api_clients": {"SELECT": "id name is_active"},
+        "api_client_tenants": READ,
     },
     Role.DISPATCHER: {
         "export_jobs": {"SELECT": "id tenant_id destination_id"},

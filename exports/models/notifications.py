@@ -24,7 +24,7 @@ class FeedEvent(models.Model):
     destination = unconstrained_foreign_key("exports.Destination", null=True)
     job_id = models.UUIDField(null=True)
     subject_id = models.UUIDField(null=True)
-    """The import or schedule that the event is about. Releases up to 2.1 did not record it."""
+    """The ID of its import or schedule, or the `request_id` of its API token. Releases up to 2.1 did not record it."""
     kind = models.TextField()
     detail = models.TextField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())

@@ -18,6 +18,7 @@ from exports.notifications.readers import Reader
 from exports.queries.attention import MAX_EXPORTS, STALLED_SOURCES, find_disputes, find_guarded, find_open_failures
 from exports.queries.duplicates import find_open_duplicates
 from exports.queries.exports import any_of
+from exports.queries.tokens import find_expiring_tokens
 from exports.states import FailureReason, Status
 
 
@@ -43,7 +44,7 @@ class Topic:
 
     @property
     def record_id(self) -> UUID | None:
-        """The export, contract version, import or schedule that all its events are about, if there is one."""
+        """The export, contract version, import, schedule or token that all its events are about, if there is one."""
         ids = {_get_record_id(event) for event in self.events}
         only_id = ids.pop() if len(ids) == 1 else None
         return self.proposal_id or only_id
@@ -64,7 +65,7 @@ class _TopicKey(NamedTuple):
     is_settled: bool
     is_second_copy: bool
     subject_id: UUID | None
-    """Each stalled source and each schedule is a topic of its own, because their lists do not show the problem."""
+    """Each stalled source, schedule and API token is a topic of its own, because it needs its own link or headline."""
 
 
 def _get_record_id(event: FeedEvent) -> UUID | None:
@@ -90,6 +91,7 @@ def _group(kind: FeedKind, events: Sequence[FeedEvent]) -> dict[_TopicKey, list[
     settled = _find_settled(kind, events[0].tenant_id, record_ids) if record_ids else set()
     is_import = kind.subject == "import"
     import_duties = _find_import_duties(record_ids) if is_import else {}
+    has_own_topic = kind is FeedKind.SOURCE_STALLED or kind.subject in {"schedule", "token"}
 
     groups = defaultdict(list)
     for event in events:
@@ -98,7 +100,7 @@ def _group(kind: FeedKind, events: Sequence[FeedEvent]) -> dict[_TopicKey, list[
             permissions=import_duties.get(event.subject_id, ()) if is_import else kind.duty.permissions,
             is_settled=_get_record_id(event) in settled,
             is_second_copy=kind is FeedKind.FAILED and event.detail == FailureReason.ORIGINAL_DELIVERED,
-            subject_id=event.subject_id if kind is FeedKind.SOURCE_STALLED or kind.subject == "schedule" else None,
+            subject_id=event.subject_id if has_own_topic else None,
         )
         groups[key].append(event)
     return groups
@@ -111,7 +113,7 @@ def _find_import_duties(import_ids: set[UUID]) -> dict[UUID | None, tuple[str, .
 
 
 def _find_settled(kind: FeedKind, tenant_id: UUID, record_ids: set[UUID]) -> set[UUID]:
-    """Return the IDs of those exports or imports that "Needs attention" no longer lists for this reason."""
+    """Return the IDs of those exports, imports or tokens that "Needs attention" no longer lists for this reason."""
     scope = TenantScope(frozenset({tenant_id}))
     failures = find_open_failures(scope).filter(any_of("id", record_ids))
     imports = ContactImport.objects.filter(any_of("id", record_ids))
@@ -133,6 +135,8 @@ def _find_settled(kind: FeedKind, tenant_id: UUID, record_ids: set[UUID]) -> set
             listed = imports.filter(status__in=PAUSED_STATUSES).values_list("id", flat=True)
         case FeedKind.SOURCE_STALLED:
             listed = scope.narrow(STALLED_SOURCES.find_due()).values_list("id", flat=True)
+        case FeedKind.TOKEN_EXPIRING:
+            listed = [token.request_id for token in find_expiring_tokens(scope)]
         case _:
             return set()
     return record_ids.difference(listed)

@@ -1,6 +1,6 @@
 """Adds feed events for the problems that no trigger can see: those that come with time, or from several records."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from datetime import timedelta
 from typing import Final
 from uuid import UUID
@@ -13,6 +13,7 @@ from exports.access import TenantScope
 from exports.feed_kinds import FeedKind
 from exports.models import ExportAttemptEvent, ExportJob, FeedEvent, PrivacyNotice, ReportedProblem, Tenant
 from exports.notifications.feed import report_late_exports
+from exports.notifications.subscribe import update_defaults
 from exports.queries.attention import (
     MAX_EXPORTS,
     STALLED_SOURCES,
@@ -24,8 +25,9 @@ from exports.queries.backups import find_overdue_backup
 from exports.queries.duplicates import find_open_duplicates
 from exports.queries.exports import any_of
 from exports.queries.rewinds import find_open_rewind
+from exports.queries.tokens import find_expiring_tokens
 from exports.states import EventKind
-from exports.support.dates import format_day, format_utc
+from exports.support.dates import format_day, format_utc, format_zoned
 
 NOTICE_GRACE: Final = timedelta(hours=2)
 """How long a privacy notice may stay unsent before it is reported. This is long enough for a second try."""
@@ -35,16 +37,26 @@ def run() -> None:
     """Report each problem once. One that is not about an export is reported again if it outlasts its event."""
     report_late_exports()
     for find in (_find_stalled_sources, _find_rewind, _find_overdue_backup, _find_expiring_keys, _find_unsent_notices):
-        for event in find():
-            same = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "kind", "detail")}
-            if not FeedEvent.objects.filter(**same).exists():
-                event.save()
+        _save_new(find())
 
     duplicates = find_open_duplicates(TenantScope(None), MAX_EXPORTS)
     _report_only_once(FeedKind.SENT_TWICE, duplicates)
     # A dispute can end with its duplicate's warning, so it waits for that. A rejection has an event of its own.
     disputes = set(find_disputes(TenantScope(None))).difference(duplicates)
     _report_only_once(FeedKind.DISPUTED, disputes - _find_rejected(disputes))
+
+    # Last, because this fails after an upgrade from 2.2 until `setup` has applied the grants.
+    _save_new(_find_expiring_tokens())
+
+
+def _save_new(events: Iterable[FeedEvent]) -> None:
+    for event in events:
+        same = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "kind", "detail")}
+        if not FeedEvent.objects.filter(**same).exists():
+            # After an upgrade, the defaults may still lack this kind. They would miss the event if a client
+            # read the feed, which numbers it, before the notification job has run.
+            update_defaults()
+            event.save()
 
 
 def _find_rejected(job_ids: Collection[UUID]) -> set[UUID]:
@@ -89,6 +101,15 @@ def _find_expiring_keys() -> Iterator[FeedEvent]:
     for partner, expiry in find_expiring_keys(TenantScope(None)):
         detail = f"Valid until {format_day(expiry)}."
         yield FeedEvent(tenant_id=partner.tenant_id, destination=partner, kind=FeedKind.KEY_EXPIRING, detail=detail)
+
+
+def _find_expiring_tokens() -> Iterator[FeedEvent]:
+    for token in find_expiring_tokens(TenantScope(None)):
+        detail = f"{token.client_name} ({token.prefix}…), valid until {format_zoned(token.expires_at)}"
+        for tenant_id in token.tenant_ids:
+            yield FeedEvent(
+                tenant_id=tenant_id, subject_id=token.request_id, kind=FeedKind.TOKEN_EXPIRING, detail=detail
+            )
 
 
 def _find_unsent_notices() -> Iterator[FeedEvent]:

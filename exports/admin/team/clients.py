@@ -1,6 +1,7 @@
 """Pages for managing API clients and their tokens."""
 
 import uuid
+from collections.abc import Iterator
 from datetime import timedelta
 from functools import cached_property
 from typing import Any
@@ -14,9 +15,10 @@ from django.db.models import Max, QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.safestring import SafeString
 
-from exports.access import APPROVERS, can_approve, get_grantable_scopes
+from exports.access import APPROVERS, TenantScope, can_approve, get_grantable_scopes
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, current_user, has_many_tenants, may, tenant_scope
 from exports.admin.base.colleagues import OWNER, advise
@@ -24,9 +26,11 @@ from exports.admin.base.formats import render_active_badge, time_tag
 from exports.admin.base.forms import ActionForm, hidden_uuid, hide_only_tenant
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.stale_forms import StaleGuard
-from exports.admin.base.views import FormPage, Notice, RecordType
+from exports.admin.base.views import AttentionItem, FormPage, Notice, RecordType
 from exports.models import AuditEntry, Client, ClientScope, ClientToken, Tenant
 from exports.queries.keyset import Keyset
+from exports.queries.tokens import ExpiringToken, find_expiring_tokens
+from exports.support.dates import format_time
 
 CLIENT = RecordType(Client.objects.distinct(), "tenants", navigation.CLIENTS, "exports_client_change")
 
@@ -41,6 +45,38 @@ def may_change(request: HttpRequest, client: Client) -> bool:
         and all(tenant_scope(request).covers(tenant.id) for tenant in client.tenants.all())
         and set(client.scopes) <= set(get_grantable_scopes(current_user(request)))
     )
+
+
+def list_expiring_tokens(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
+    if not may(request, "view_client", "change_client"):
+        return
+    tokens = list(find_expiring_tokens(scope))
+    clients = Client.objects.prefetch_related("tenants").in_bulk({token.client_id for token in tokens})
+    for token in tokens:
+        yield _describe_expiry(request, clients[token.client_id], token)
+
+
+def _describe_expiry(request: HttpRequest, client: Client, token: ExpiringToken) -> AttentionItem:
+    # Any administrator may revoke a token, but only one with all of the client's access may issue the next.
+    permission = "change_client" if may_change(request, client) else OWNER
+    first_step = advise(request, None, permission, "issue a new token")
+    advice = f"{first_step} Switch the client to the new token, and then revoke this one."
+
+    expiry = format_time(timezone.localtime(token.expires_at))
+    if token.expires_at > timezone.now():
+        tone = "amber"
+        summary = (
+            f"Token {token.prefix}… is valid until {expiry}. "
+            f"Later requests are refused, including any opt-outs. {advice}"
+        )
+    else:
+        tone = "red"
+        summary = (
+            f"Token {token.prefix}… expired on {expiry}. Exports are not held, so they may miss opt-outs. {advice} "
+            "Have the client repeat the requests that were refused."
+        )
+    url = reverse("admin:exports_client_change", args=[client.id])
+    return AttentionItem(tone, "API token", client.name, summary, None, "Open client", url)
 
 
 def audit_client(request: HttpRequest, action: str, client: Client, detail: str) -> None:

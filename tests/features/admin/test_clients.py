@@ -5,7 +5,6 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import timedelta
 from threading import Barrier
-from typing import Any
 
 import pytest
 from django.contrib.auth.models import Group
@@ -15,7 +14,7 @@ from django.utils import timezone
 from exports.access import APPROVERS
 from exports.admin.team.clients import TokenForm
 from exports.models import AuditEntry, Client, ClientScope, ClientToken, Destination, Tenant
-from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
+from tests.support.console.pages import fields_of, read_token, sign_in_as, signed_in, submit_form, text_of
 from tests.support.factories import (
     ApiTestClient,
     ApiTestClientFactory,
@@ -38,10 +37,6 @@ def ada(tenant: Tenant) -> RoleClient:
 
 def get_url(api_client: ApiTestClient, name: str = "change") -> str:
     return f"{CLIENTS}{api_client.client.id}/{name}/"
-
-
-def read_token(page: Any) -> str:
-    return str(page.content.decode().split('<pre class="raw id" tabindex="0">')[1].split("<")[0])
 
 
 def test_new_client_token_works_and_is_shown_once(ada: RoleClient, tenant: Tenant, destination: Destination) -> None:

@@ -163,7 +163,15 @@ def test_expired_token_is_rejected_but_not_deleted(api_client: ApiTestClient) ->
     expired = replace(api_client, token=issue_token(api_client.client, timedelta(seconds=-1)))
 
     assert_error(expired.get(), 401, "NotAuthenticated")
+    assert expired.get().json()["detail"].startswith("The token has expired.")
     assert api_client.client.tokens.count() == 2
+
+
+def test_inactive_client_is_not_advised_to_get_a_new_token(api_client: ApiTestClient) -> None:
+    expired = replace(api_client, token=issue_token(api_client.client, timedelta(seconds=-1)))
+    Client.objects.update(is_active=False)
+
+    assert expired.get().json()["detail"] == "Invalid token."
 
 
 def test_inactive_client_returns_401(api_client: ApiTestClient) -> None:

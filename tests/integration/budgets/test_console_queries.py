@@ -29,6 +29,7 @@ from tests.support.console.pages import sign_in_as, signed_in, text_of
 from tests.support.console.query_plans import capture_queries
 from tests.support.factories import (
     BackgroundJobFactory,
+    ClientTokenFactory,
     ContactFactory,
     ContractFactory,
     DestinationFactory,
@@ -198,6 +199,7 @@ STATES = (
         lambda partner: ContractFactory.create(destination=partner, active=True, terms={"pgp_keys": EXPIRING_KEY}),
         "Ask the partner for a new key",
     ),
+    State(lambda partner: ClientTokenFactory.create(client__tenants=[partner.tenant]), "Issue a new token"),
     State(add_waiting_export, "busy with other exports"),
     State(add_paused_export, "waiting. Their server is moving"),
     State(add_export_that_raises, "(KeyError)"),

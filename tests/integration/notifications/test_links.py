@@ -27,6 +27,7 @@ from tests.support.contacts import import_text
 from tests.support.contracts import propose
 from tests.support.factories import (
     BackgroundJobFactory,
+    ClientTokenFactory,
     ContactFactory,
     ExportFactory,
     FeedEventFactory,
@@ -151,6 +152,9 @@ CASES = {
     ),
     FeedKind.KEY_EXPIRING: Case(
         ADMINISTRATOR, lambda _: DestinationContract.objects.update(is_encrypted=True), "key expires on 4 May 2031"
+    ),
+    FeedKind.TOKEN_EXPIRING: Case(
+        ADMINISTRATOR, lambda partner: ClientTokenFactory.create(client__tenants=[partner.tenant]), "is valid until"
     ),
     FeedKind.MISSED: Case(ADMINISTRATOR, omit_run(RunOutcome.MISSED), RunOutcome.MISSED.label),
     FeedKind.SKIPPED: Case(ADMINISTRATOR, omit_run(RunOutcome.SKIPPED), RunOutcome.SKIPPED.label),

@@ -14,9 +14,11 @@ from typing import Any
 import psycopg
 import pytest
 from django.contrib.auth.models import User
-from django.db import connection
+from django.core import mail
+from django.db import ProgrammingError, connection
 from django.test import override_settings
 from django.urls import reverse
+from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
@@ -28,8 +30,10 @@ from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions, read_contract
 from exports.database.schema import find_mismatch
 from exports.delivery.evidence import Unreadable, decode
+from exports.feed_kinds import PROBLEM_KINDS, FeedKind
 from exports.import_settings import ImportSettings
 from exports.models import (
+    Client,
     Contact,
     ContactImport,
     ContactStore,
@@ -37,24 +41,35 @@ from exports.models import (
     DestinationContract,
     ExportAttemptEvent,
     ExportJob,
+    FeedEvent,
     Hold,
     Subscription,
     Tenant,
 )
+from exports.notifications import watch
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import update_defaults
 from exports.states import EventKind, Status
+from tests.support import situations
 from tests.support.audit import find_violations
-from tests.support.console.pages import list_export_ids, sign_in_with_all_roles, signed_in
+from tests.support.background import run_job
+from tests.support.console.pages import list_export_ids, sign_in_with_all_roles, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.database.scratch import manage
 from tests.support.downloads import file_url, read_body
-from tests.support.factories import UserFactory
+from tests.support.factories import (
+    ApiTestClientFactory,
+    ClientTokenFactory,
+    DestinationFactory,
+    SubscriptionFactory,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.installation import run_python
 from tests.support.recovery import recover
 from tests.support.releases import dumps
 from tests.support.releases.sample import create_sample
-from tests.support.roles import run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -214,6 +229,47 @@ def test_upgrade_adds_no_old_export_to_needs_attention(stack: Stack, admin_url: 
 
         client = sign_in_with_all_roles(Tenant.objects.get())
         assert set(list_export_ids(client, "/admin/attention/")) == listed_before
+
+
+def test_default_notifications_of_2_2_report_an_expiring_token(stack: Stack, admin_url: str, settings: Any) -> None:
+    settings.HAS_MAIL_SERVER = True
+    earlier_kinds = [kind for kind in PROBLEM_KINDS if kind != FeedKind.TOKEN_EXPIRING]
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "2.2.0.sql") as database:
+        manage(database, "setup", **dumps.SETTINGS)
+        Client.objects.update(is_active=False)  # Whether the dump's own token is reported depends on today's date.
+        tenants = [Tenant.objects.get(), TenantFactory.create()]
+        ada = UserFactory.create(tenants=tenants, role="Export administrators", email="ada@example.org")
+        for tenant in tenants:
+            SubscriptionFactory.create(tenant=tenant, by_email=True, user=ada, kinds=earlier_kinds, is_default=True)
+        crm = ApiTestClientFactory.create(tenants=tenants)
+        token = ClientTokenFactory.create(client=crm.client)
+
+        for _ in range(2):
+            run_job("exports.report_late")
+            # The worst order: this numbers the event before the notification job has run.
+            assert RoleClient().get("/api/v1/events/", headers=crm.headers).status_code == 200
+            run_job("exports.notify")
+            Subscription.objects.update(due_at=timezone.now())
+
+        bodies = "\n".join(str(message.body) for message in mail.outbox)
+        links = re.findall(r"API token expires: .*\n.*\n\S*(/admin/\S+)", bodies)
+        assert sorted(links) == sorted(f"/admin/attention/?_tenant={tenant.id}" for tenant in tenants)
+        for link in links:
+            assert f"Token {token} is valid until" in text_of(signed_in(ada).get(link, follow=True))
+
+
+def test_missing_grant_on_tokens_hides_no_other_problem(stack: Stack, admin_url: str) -> None:
+    """The grant came without a migration, so the processes start even if nobody has run `setup`."""
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "2.2.0.sql") as database:
+        manage(database, "setup", **dumps.SETTINGS)
+        with connection.cursor() as cursor:
+            cursor.execute("REVOKE ALL ON api_tokens FROM exports_worker")
+        job = situations.save_no(situations.delivered(DestinationFactory.create(approved=True)))
+
+        with pytest.raises(ProgrammingError, match="api_tokens"):
+            run_as("worker", watch.run)
+
+        assert FeedEvent.objects.filter(kind=FeedKind.DISPUTED, job_id=job.id).exists()
 
 
 def test_setup_hashes_contacts_again_if_a_migration_asks_for_it(stack: Stack, admin_url: str) -> None:

@@ -100,7 +100,7 @@ class Year:
         UserFactory.create(is_superuser=True, email="owner@example.org")
         ContactFieldFactory.create(tenant=tenant, key="opt_out", type="boolean")
         ContactFieldFactory.create(tenant=tenant, key="lease_end", type="date")
-        self.token = issue_token(ClientFactory.create(tenants=[tenant], scopes=["import"]), timedelta(days=DAYS + 30))
+        self.token = issue_token(ClientFactory.create(tenants=[tenant], scopes=["import"]), timedelta(days=DAYS + 60))
         self.partners = [Partner(name, stack, relay, tenant, self.first_day) for name in PARTNERS]
         self.crm = Crm(self.first_day)
         self.imported: Customers = {}

@@ -113,6 +113,11 @@ def test_only_the_worker_and_acknowledger_roles_can_read_credentials(sandbox: Sa
     assert {role for role in ROLES if sandbox.attempt(role, read) != DENIED} == {Role.WORKER, Role.ACKNOWLEDGER}
 
 
+def test_only_the_api_role_can_read_the_digests_of_tokens(sandbox: Sandbox) -> None:
+    read = "SELECT digest FROM api_tokens"
+    assert {role for role in ROLES if sandbox.attempt(role, read) != DENIED} == {Role.API}
+
+
 def test_auditor_can_read_every_table_but_no_credentials(sandbox: Sandbox) -> None:
     assert {sandbox.attempt(Role.AUDITOR, f"SELECT FROM {table}") for table in TABLES} == {"ok"}
     for column, table in {"password": "auth_user", "session_key": "django_session", "digest": "api_tokens"}.items():

@@ -70,6 +70,10 @@ def markup_of(response: Any) -> str:
     return " ".join(response.content.decode().split()).replace("> ", ">").replace(" <", "<")
 
 
+def read_token(page: Any) -> str:
+    return str(page.content.decode().split('<pre class="raw id" tabindex="0">')[1].split("<")[0])
+
+
 def list_export_ids(web_client: RoleClient, path: str = EXPORTS, **query: Any) -> list[str]:
     """Return the IDs of the exports that a page links to, in order, except as another export's next step."""
     response = web_client.get(path, query)

@@ -137,6 +137,27 @@ class ClientFactory(DjangoModelFactory[Client]):
         return client
 
 
+class ClientTokenFactory(DjangoModelFactory[ClientToken]):
+    """Creates a token with a past. By default, it is in use and in its last month. `key` is its plaintext."""
+
+    class Meta:
+        model = ClientToken
+
+    class Params:
+        key = factory.LazyFunction(secrets.token_hex)
+        days_valid = 365
+        days_left = 20
+        days_idle = 0
+
+    client = factory.SubFactory(ClientFactory)
+    digest = factory.LazyAttribute(lambda token: ClientToken.digest_of(token.key))
+    prefix = factory.LazyAttribute(lambda token: token.key[:8])
+    request_id = factory.LazyFunction(uuid4)
+    expires_at = factory.LazyAttribute(lambda token: timezone.now() + timedelta(days=token.days_left))
+    created_at = factory.LazyAttribute(lambda token: token.expires_at - timedelta(days=token.days_valid))
+    used_at = factory.LazyAttribute(lambda token: timezone.now() - timedelta(days=token.days_idle))
+
+
 def issue_token(client: Client, lifetime: timedelta = timedelta(days=1), approver: User | None = None) -> str:
     """Issue a token for an API client, and return the plaintext."""
     token = ClientToken.issue(client, lifetime, uuid4(), approver, issued_by=approver)
