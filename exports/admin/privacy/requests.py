@@ -14,7 +14,7 @@ from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 
 from exports.admin.base import navigation
-from exports.admin.base.access import audit, may, require_permission, selected_scope
+from exports.admin.base.access import audit, has_many_tenants, may, require_permission, selected_scope
 from exports.admin.base.buttons import Button, LinkButton
 from exports.admin.base.colleagues import advise
 from exports.admin.base.lists import paginate
@@ -92,7 +92,12 @@ class RequestView(Page[PrivacyRequest]):
         erasure = PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first()
         return super().get_context_data(
             privacy_request=shown,
-            summary=summarize(shown, has_pending_removals=bool(removals), has_similar=bool(similar)),
+            summary=summarize(
+                shown,
+                has_pending_removals=bool(removals),
+                has_similar=bool(similar),
+                names_tenant=has_many_tenants(self.request),
+            ),
             postal_warning=warn_of_request(self.request, shown),
             origin=describe_origin(shown),
             erasure=erasure,

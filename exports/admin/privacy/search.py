@@ -14,7 +14,9 @@ from django.contrib import messages
 from django.db import OperationalError
 from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
+from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import format_html, format_html_join
 
 from exports.admin.base import navigation
 from exports.admin.base.access import (
@@ -346,10 +348,21 @@ class SearchView(FormPage[Any]):
             confirmed = set(data["contacts"]).intersection(findings.numbers)
             record_request(request, findings.subject, Decisions(confirmed))
 
-        if len(chosen) > 1:
-            names = ", ".join(findings.tenant.name for findings in chosen)
-            messages.success(self.request, f"Recorded the request in: {names}.")
-        return redirect("admin:privacy_request", request_ids[chosen[0].key])
+        return self._open_recorded([request_ids[findings.key] for findings in chosen])
+
+    def _open_recorded(self, request_ids: list[uuid.UUID]) -> HttpResponse:
+        """Link to each request, and open one that found the person. An empty one suggests that nothing was sent."""
+        by_id = PrivacyRequest.objects.select_related("tenant").prefetch_related("links").in_bulk(request_ids)
+        recorded = [by_id[request_id] for request_id in request_ids]
+        if len(recorded) > 1:
+            pages = [(reverse("admin:privacy_request", args=[request.id]), request.tenant.name) for request in recorded]
+            links = format_html_join(", ", '<a href="{}">{}</a>', pages)
+            messages.success(self.request, format_html("Recorded the request in: {}.", links))
+
+        confirmed = [request for request in recorded if request.contact_ids]
+        matched = [request for request in recorded if not request.is_unmatched]
+        preferred = confirmed or matched or recorded
+        return redirect("admin:privacy_request", preferred[0].id)
 
     def _audit(self, action: str, tenant: Tenant, contact_ids: list[int]) -> None:
         audit(self.request, action, tenant, detail=format_contact_numbers(contact_ids), tenant_id=tenant.id)

@@ -11,7 +11,7 @@ from exports.contacts.matching.rules import MAX_AUTOMATIC_LINKS
 from exports.models import Contact, NoticeStatus, PrivacyRequest, RequestKind, RequestStatus
 
 
-def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_similar: bool) -> Notice:
+def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_similar: bool, names_tenant: bool) -> Notice:
     tone = get_request_badge(request.status).tone
     if request.lifted_at:
         return Notice(tone, "This request no longer leaves anyone out.")
@@ -20,7 +20,8 @@ def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_simila
         if has_similar:
             advice = "Check the similar ones below."
         later = f"The {request.kind.lower()} also applies to later imports."
-        return Notice("amber", "We found no contact with these details.", (f"{advice} {later}",))
+        where = f" in {request.tenant.name}" if names_tenant else ""
+        return Notice("amber", f"We found no contact with these details{where}.", (f"{advice} {later}",))
     sentences = [*_describe_confirmed(request), *_describe_undecided(request)]
     notes = _list_notes(request, has_pending_removals=has_pending_removals)
     return Notice(tone, " ".join(sentences), tuple(notes))
