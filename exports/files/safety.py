@@ -49,6 +49,18 @@ class Check(StrEnum):
     FEW_EXCLUDED = "few_excluded"  # contacts that the step `field` leaves out; as many as its previous share would be
 
 
+COUNTING_CHECKS: Final = frozenset(
+    {
+        Check.NO_CONTACTS,
+        Check.TOO_MANY_CONTACTS,
+        Check.SIZE_CHANGED,
+        Check.MANY_REMOVALS,
+        Check.INVALID_VALUES,
+        Check.FEW_EXCLUDED,
+    }
+)
+"""The checks whose description gives a number of contacts."""
+
 _DESCRIPTIONS: Final = {
     Check.NO_CONTACTS: "No contacts are selected.",
     Check.TOO_MANY_CONTACTS: "The file has {value:,} contacts; the contract allows {reference:,}.",

@@ -13,8 +13,8 @@ from exports.stored_formats import CONTRACT, DRAFT
 class Destination(models.Model):
     """A partner that receives a tenant's exports.
 
-    Exports follow the destination's active contract, and wait if there is none. Exports to a disabled
-    destination are rejected.
+    Exports follow the destination's active contract, and wait if there is none. An export is rejected
+    if it is due to start while its destination is disabled.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

@@ -160,8 +160,8 @@ def refused(partner: Destination, reply: str = "Quota exceeded", *, may_be_full:
 # What can happen to an export next
 
 
-def guard(job: ExportJob) -> ExportJob:
-    hold_for_review(job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
+def guard(job: ExportJob, check: Check = Check.NO_CONTACTS) -> ExportJob:
+    hold_for_review(job, [Finding(check=check)], "worker-1")
     return job
 
 

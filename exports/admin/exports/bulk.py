@@ -1,11 +1,10 @@
 """The pages of a bulk action: its plan, its progress and its results."""
 
-from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.contrib import messages
@@ -50,6 +49,7 @@ from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stal
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
 from exports.admin.exports.bulk_cancel import group_by_prospect, list_recalled
 from exports.admin.exports.bulk_replace import BulkReplaceForm, ReplacementPlan, plan_replacements
+from exports.admin.exports.dismiss import NOTHING_ELSE_CHANGES
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
 from exports.admin.exports.situations import Situation
@@ -57,7 +57,7 @@ from exports.admin.status_text import OUTCOMES
 from exports.models import BulkAction, CreationRequest, ExportJob
 from exports.operations import health
 from exports.queries.exports import any_of, as_uuid, sort_by_urgency, visible_exports
-from exports.states import CancellationOutcome
+from exports.states import CancellationOutcome, Status
 
 MAX_SHOWN = 200
 """The maximum number of results shown on a bulk action's page. The CSV download has all results."""
@@ -120,6 +120,12 @@ RESULTS: dict[str, str] = {
 }
 SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
 """The outcomes that count as successful. A bulk action's page lists them last."""
+DISMISSAL_HEADINGS = {
+    DISMISSED: "To be dismissed",
+    DISPUTED: "Disputed, so left for you to review individually",
+    NOTHING_TO_DO: "Nothing to dismiss",
+}
+"""The expected outcomes of a bulk dismissal, in the order in which its confirmation lists them."""
 
 
 def find_bulk_actions(request: HttpRequest) -> dict[str, BulkActionType]:
@@ -308,21 +314,46 @@ def _plan_dismissals(request: HttpRequest, page: BulkView) -> HttpResponse:
         confirm(page.record, form.cleaned_data["reason"], proposals=_propose_dismissals(page), skipped=skipped)
         return HttpResponseRedirect(bulk_url(page.record.id))
 
-    counts = Counter(outcomes.values())
+    by_outcome: dict[str, list[Situation]] = {outcome: [] for outcome in DISMISSAL_HEADINGS}
+    for steps in page.steps:
+        outcome = outcomes[steps.situation.job.id]
+        by_outcome[outcome].append(steps.situation)
+    dismissed = by_outcome[DISMISSED]
     return _render_plan(
         page,
         "admin/exports/bulk/dismiss.html",
         form,
-        exports=_list_first_exports(page),
-        expected=[(count, RESULTS[outcome]) for outcome, count in counts.most_common()],
-        button=f"Dismiss {counted(counts[DISMISSED], 'export')}",
+        groups=[
+            _build_dismissal_group(outcome, situations) for outcome, situations in by_outcome.items() if situations
+        ],
+        effects=list(_list_dismissal_effects(dismissed)),
+        button=f"Dismiss {counted(len(dismissed), 'export')}",
     )
 
 
-def _list_first_exports(page: BulkView) -> list[Situation]:
-    """Return as many exports as a user can tick on one page."""
-    situations = [steps.situation for steps in page.steps]
-    return sorted(situations, key=lambda situation: situation.job.created_at, reverse=True)[:PAGE_SIZE]
+class DismissalGroup(NamedTuple):
+    """Exports with the same expected outcome. `newest` has as many as a user can tick on one page."""
+
+    title: str
+    total: int
+    newest: list[Situation]
+
+
+def _build_dismissal_group(outcome: str, situations: list[Situation]) -> DismissalGroup:
+    total = len(situations)
+    newest = sorted(situations, key=lambda situation: situation.job.created_at, reverse=True)[:PAGE_SIZE]
+    return DismissalGroup(f"{DISMISSAL_HEADINGS[outcome]} ({total:,})", total, newest)
+
+
+def _list_dismissal_effects(dismissed: list[Situation]) -> Iterator[str]:
+    if not dismissed:
+        return
+    yield "Dismissed exports leave Needs attention for everyone. You can undo this on each export's page."
+    if unknown := [situation for situation in dismissed if situation.job.status == Status.OUTCOME_UNKNOWN]:
+        yield f"That includes {counted(len(unknown), 'export')} whose outcome is unknown."
+    if any(situation.recall or situation.open_duplicate for situation in dismissed):
+        yield "An export that was cancelled too late or sent twice stays there until someone has answered its warning."
+    yield NOTHING_ELSE_CHANGES
 
 
 def _render_plan(page: BulkView, template: str, form: ActionForm, **context: Any) -> HttpResponse:

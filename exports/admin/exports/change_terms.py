@@ -147,6 +147,8 @@ class TermsView(ExportAction):
         if self.history.selection:
             effects.append("The export's own selection still applies.")
         effects.append("The new partner's cancellation window starts when you confirm.")
+        if self.situation.holds:
+            effects.append(f"A later start time still applies, but a pause or safety check for {old.name} does not.")
         effects.append("If the export starts before you confirm, nothing is changed.")
         return self.render_template(
             "admin/exports/check.html",

@@ -1,6 +1,6 @@
 """The page for dismissing an export from the "Needs attention" list, and for undoing a dismissal."""
 
-from typing import Any
+from typing import Any, Final
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
@@ -12,6 +12,8 @@ from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import ExportAction
 from exports.admin.exports.situations import Situation
 from exports.states import Status
+
+NOTHING_ELSE_CHANGES: Final = "This sends nothing, cancels no replacement, and changes no recorded outcome."
 
 
 class DismissForm(ActionForm):
@@ -49,15 +51,15 @@ class DismissView(ExportAction):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         if self.situation.is_dismissed:
             name = "undo"
-            effect = "It appears under Needs attention again."
+            effect = "It appears under Needs attention again, unless another export has taken its place."
             if self.record.status not in DISMISSIBLE_STATUSES:
-                effect = "Its page suggests running it again."
+                effect = "Its page can suggest running it again."
         else:
             name = "dismiss"
-            effect = "It no longer appears under Needs attention. You can undo this at any time."
+            effect = "It leaves Needs attention for everyone. You can undo this."
             if self.situation.recall or self.situation.open_duplicate:
                 effect = "The warning above stays until someone has answered it with one of its buttons."
-        effects = [effect, "Nothing is sent, and the export's record stays as it is."]
+        effects = [effect, NOTHING_ELSE_CHANGES]
         return super().get_context_data(effects=effects, button=self.get_title(), button_name=name, **kwargs)
 
     def act(self, form: DismissForm) -> None:

@@ -104,7 +104,7 @@ class AgreementView(ExportPage, FormPage[ExportJob]):
     form_class = AgreementForm
     title = "Record that the partner allows overwriting"
     submit_label = "Record agreement"
-    effects = ("The agreement is saved permanently. Each replacement still asks whether to overwrite a file.",)
+    effects = ("The agreement is saved permanently. It applies only to new replacements for which it is selected.",)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(back=export_url(self.record.id, "replace"), **kwargs)

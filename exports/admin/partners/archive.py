@@ -76,7 +76,10 @@ class ArchiveView(PartnerFormPage):
         if count := find_cancellable(destination).count():
             yield f"Cancels {counted(count, 'export')}."
         if count := find_delivering(destination).count():
-            yield f"Cannot cancel {counted(count, 'export')} in delivery. Until then, the partner is only disabled."
+            yield (
+                f"Cannot cancel {counted(count, 'export')} in delivery. "
+                "The partner is only disabled, so archive it again when the delivery has ended."
+            )
 
         stored = StoredFile.objects.with_content().filter(job__destination=destination, expires_at__gt=timezone.now())
         if count := stored.count():

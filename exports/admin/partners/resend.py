@@ -27,10 +27,11 @@ class ResendView(PartnerFormPage):
     title = "Resend all contacts to {record}"
     submit_label = "Resend all contacts"
     effects = (
-        "The next file contains every selected contact and repeats earlier removals.",
-        "Nothing is sent until you or a schedule start an export.",
+        "The next file that we prepare contains every selected contact and repeats earlier removals.",
+        "This starts no export, but an export that is already waiting counts as the next one.",
+        "An export that has already started may still send only changes.",
     )
-    success_message = "The next export to this partner will contain all contacts."
+    success_message = "The next file that we prepare for this partner will contain all contacts."
 
     def act(self, form: ResendForm) -> None:
         contract = read_contract(self.destination.active_contract_id)

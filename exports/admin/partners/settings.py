@@ -21,14 +21,13 @@ from exports.admin.base.forms import (
     radio_choice,
 )
 from exports.admin.base.stale_forms import StaleGuard
-from exports.admin.base.views import FormPage
+from exports.admin.base.views import FormPage, Notice
 from exports.admin.partners.base import PartnerFormPage, destination_url
 from exports.admin.partners.forms import get_connection_form, make_input
+from exports.admin.waiting_exports import point_to_waiting_exports
 from exports.choices import TransportKind
 from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions
-from exports.models import ExportJob
-from exports.states import Status
 
 ENABLED: Final = "enabled"
 DISABLED: Final = "disabled"
@@ -106,7 +105,9 @@ class AddPartnerView(FormPage[Any]):
 
 class SettingsForm(ActionForm):
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
-    state = radio_choice("State", [(ENABLED, "Enabled"), (DISABLED, "Disabled: new and queued exports are rejected")])
+    state = radio_choice(
+        "State", [(ENABLED, "Enabled"), (DISABLED, "Disabled: no export starts, and waiting ones may be rejected")]
+    )
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 
 
@@ -130,6 +131,17 @@ class SettingsView(PartnerFormPage):
     def get_initial(self) -> dict[str, Any]:
         return {"name": self.destination.name, "state": ENABLED if self.destination.is_enabled else DISABLED}
 
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        can_be_enabled = not (self.destination.is_enabled or self.destination.archived_at)
+        if can_be_enabled and (waiting := self._point_to_waiting_exports()):
+            kwargs["notice"] = Notice(
+                "amber", "If you enable this partner, its waiting exports can be sent.", (waiting,)
+            )
+        return super().get_context_data(**kwargs)
+
+    def _point_to_waiting_exports(self) -> str:
+        return point_to_waiting_exports(self.request, self.destination.tenant, self.destination)
+
     def act(self, form: SettingsForm) -> HttpResponse | None:
         data = form.cleaned_data
         step = current_step(self.request, form)
@@ -143,10 +155,11 @@ class SettingsView(PartnerFormPage):
         return None
 
     def _confirm_disabling(self, form: SettingsForm) -> HttpResponse:
-        queued = ExportJob.objects.filter(destination=self.destination, status=Status.QUEUED).count()
         effects = (
-            f"Queued exports are rejected permanently (currently {queued:,}).",
-            "New exports are rejected as well, and schedules skip their runs. Exports that have started continue.",
+            "Waiting exports may be rejected, but can still be sent if the partner is enabled again.",
+            self._point_to_waiting_exports() or "No export is waiting now.",
+            "New exports are rejected, unless the partner is enabled again before their start time.",
+            "Schedules skip their runs. Exports that have started continue.",
             "To delay exports without rejecting them, pause the partner instead.",
         )
         self.template_name = "admin/exports/check.html"

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
-from django.db.models import OuterRef, QuerySet, Subquery
+from django.db.models import OuterRef, Q, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
 from django.urls import reverse
@@ -322,14 +322,14 @@ def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
     if target.scope["tenant_id"] is None:
         return [
             f"No export starts at all. Waiting now: {queued}.",
-            f"Being prepared now: {running}. They return to the queue without being sent.",
+            f"Being prepared now: {running}. They are not sent until exports are resumed.",
             uploads,
         ]
     return [
         f"No export starts until an administrator ends the pause. Waiting now: {queued}.",
-        f"Being prepared now: {running}. They will still be sent unless you cancel them.",
+        f"Being prepared now: {running}. They can still be sent, unless someone cancels them.",
         uploads,
-        "Waiting exports can still be cancelled or moved to another partner.",
+        "Waiting exports can still be cancelled.",
     ]
 
 
@@ -402,16 +402,34 @@ class EndView(FormPage[Hold]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         hold = self.record
         cause = Notice("amber", format_html("On hold since {}: {}", moment_tag(hold.created_at), hold.reason))
-        effect = "Waiting exports start within seconds, unless another hold applies to them."
+        effects = ["Waiting exports start within seconds, unless they have a later start time or another hold."]
         if job := self.job:
             links = [*_list_cause_links(self.request, hold, job), ("Open the export", self.get_back_url())]
             if may(self.request, "cancel_exportjob"):
                 links.append(("Cancel the export", reverse("admin:exports_exportjob_cancel", args=[job.id])))
             cause = Notice(cause.tone, cause.sentence, links=tuple(links))
-            effect = "The file is prepared again, and sent if it looks like the one described here."
+            effects = [
+                "The file is prepared again once no other hold applies.",
+                "It is sent if it looks like the one described here.",
+            ]
             kwargs.update(is_risky=True, repeat=build_warning(self.request, load_mailing(job.id), job))
+        if self._holds_exports_to_reject():
+            effects.append(
+                "An export is rejected instead if its partner is still disabled or its organization inactive."
+            )
         button = END_HOLD[HoldCause(hold.cause)]
-        return super().get_context_data(notice=cause, effects=[effect], button=button, **kwargs)
+        return super().get_context_data(notice=cause, effects=effects, button=button, **kwargs)
+
+    def _holds_exports_to_reject(self) -> bool:
+        hold = self.record
+        targets = {"id": hold.job_id, "destination_id": hold.destination_id, "tenant_id": hold.tenant_id}
+        scope = {name: value for name, value in targets.items() if value is not None}
+        is_disabled = Q(destination__is_enabled=False) | Q(tenant__is_active=False)
+        return (
+            tenant_scope(self.request)
+            .narrow(ExportJob.objects.filter(is_disabled, status=Status.QUEUED, **scope))
+            .exists()
+        )
 
     def act(self, form: EndForm) -> HttpResponse | None:
         reason = form.cleaned_data["reason"]

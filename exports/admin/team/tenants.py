@@ -17,9 +17,10 @@ from exports.admin.base.filters import export_list_links
 from exports.admin.base.formats import render_active_badge, render_component
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.stale_forms import StaleGuard
-from exports.admin.base.views import FormPage, RecordType
+from exports.admin.base.views import FormPage, Notice, RecordType
 from exports.admin.status_text import HOLD_CAUSES
 from exports.admin.system.holds import hold_links
+from exports.admin.waiting_exports import point_to_waiting_exports
 from exports.models import Hold, Membership, Tenant
 from exports.queries.keyset import Keyset
 
@@ -45,7 +46,11 @@ class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
         labels = {"is_active": "Active"}
         help_texts = {
             "slug": "Used in commands and in the API. It cannot be changed.",
-            "is_active": "While this is off, its exports are rejected. To delay them, pause it instead.",
+            "is_active": (
+                "While this is off, no export starts."
+                " Waiting exports may be rejected, but can still be sent if you turn it on again."
+                " To delay exports without rejecting them, pause the organization instead."
+            ),
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -83,6 +88,12 @@ class EditTenantView(FormPage[Tenant]):
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"instance": self.record}
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        if not self.record.is_active and (waiting := point_to_waiting_exports(self.request, self.record)):
+            sentence = "If you activate this organization, its waiting exports can be sent."
+            kwargs["notice"] = Notice("amber", sentence, (waiting,))
+        return super().get_context_data(**kwargs)
 
     def act(self, form: TenantForm) -> None:
         with team.lock_team():

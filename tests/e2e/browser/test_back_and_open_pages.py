@@ -76,7 +76,7 @@ def test_back_after_a_start_names_the_export_and_offers_a_new_form(
     choose_everyone(page)
     list_ids(page, "C-0", "C-3")
     press(page, "Send 2 rows")
-    count = "Its file would have 2 rows." if is_download else f"It would send 2 rows to {printer.name}."
+    count = f"When it was requested, we counted 2 rows for {printer.name}."
     expect(page.locator("#state")).to_contain_text(count)
 
     expect_used_form(page)

@@ -124,7 +124,7 @@ def test_cancelling_in_time_and_too_late(
     agency = server.add_partner(tenant, "Ring Ring Agency", contact=SAM)
     waiting = start(printer, "Spring season", window_seconds=60, counted_rows=396)
     omar = team.visit("omar", waiting, "cancel")
-    look(omar, "1-cancel", "It starts in", "It would send 396 rows to Minster Print. Nothing has been sent yet.")
+    look(omar, "1-cancel", "It starts in", "we counted 396 rows for Minster Print. Nothing has been sent yet.")
     press(omar, "Cancel the export")
     look(omar, "1b-cancelled", "Cancelled before sending began", "Nothing was sent.")
 

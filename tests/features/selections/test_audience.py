@@ -138,7 +138,7 @@ def test_button_counts_what_the_partner_gets_and_run_again_keeps_the_choice(
     label, value = read_button(page)
     assert label.removesuffix("s") == f"Send {len(expected)} row"
     waiting = user.post(START, fields_of(page) | {"confirmed": value}, follow=True)
-    assert f"It would send {len(expected)} row" in text_of(waiting)
+    assert f"we counted {len(expected)} row" in text_of(waiting)
     first = ExportJob.objects.get()
     cancel(first)
 
@@ -149,7 +149,7 @@ def test_button_counts_what_the_partner_gets_and_run_again_keeps_the_choice(
     user.post(export_url(second.id, "send_now"))
 
     assert german_partner.receive(second) == expected
-    assert "It would send" not in text_of(user.get(export_url(second.id)))
+    assert "we counted" not in text_of(user.get(export_url(second.id)))
 
 
 def test_button_names_no_number_until_the_user_has_chosen(user: RoleClient) -> None:
@@ -176,11 +176,11 @@ def test_stored_count_is_rounded_for_those_who_may_not_see_contacts(german_partn
     url = submit_form(operator, START, **BERLIN, **SUBMITTED)["Location"]
 
     shown = text_of(operator.get(url))
-    assert "It would send about 20 rows" in shown
+    assert "we counted about 20 rows" in shown
     assert "counted_rows" not in shown
     ContactFactory.create(tenant=german_partner.tenant, country="DE", city="Berlin")
     User.objects.get(username="olga").groups.add(Group.objects.get(name="Contact managers"))
-    assert "It would send 17 rows" in text_of(operator.get(url))
+    assert "we counted 17 rows" in text_of(operator.get(url))
 
 
 def test_used_form_names_its_export_and_offers_a_new_form(german_partner: GermanPartner, user: RoleClient) -> None:

@@ -143,7 +143,7 @@ def test_disabling_a_partner_requires_confirmation(ann: RoleClient, destination:
     settings = f"{PARTNERS}{destination.id}/settings/"
 
     review_page = submit_form(ann, settings, state="disabled", reason="they went out of business")
-    assert "Queued exports are rejected permanently (currently 1)." in text_of(review_page)
+    assert "1 export is still waiting." in text_of(review_page)
     assert Destination.objects.get().is_enabled
     submit_and_confirm(ann, settings, state="disabled", reason="they went out of business")
     assert not Destination.objects.get().is_enabled

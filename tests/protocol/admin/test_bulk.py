@@ -5,6 +5,7 @@ Each export in a bulk action gets its own outcome (invariant I9).
 
 import csv
 import io
+import re
 from collections import Counter
 from functools import partial
 
@@ -21,6 +22,7 @@ from tests.support.console.pages import (
     fields_of,
     list_export_ids,
     run_bulk_actions,
+    submit_form,
     text_of,
 )
 from tests.support.database.sessions import session
@@ -230,6 +232,26 @@ def test_failures_dismissed_in_bulk_no_longer_need_attention(operator: RoleClien
     }
     assert {row["outcome"] for row in download_results(operator, path)} == {"Dismissed", "Nothing to dismiss"}
     assert list_export_ids(operator, attention="yes") == []
+
+
+def test_dismissal_lists_apart_the_exports_that_leave_everyones_attention(
+    operator: RoleClient, staff: RoleClient, destination: Destination
+) -> None:
+    unknown = ExportFactory.create(destination=destination, unknown=True, name="Magazine")
+    delivered = ExportFactory.create(destination=destination, completed=True, name="Raffle")
+    failed = ExportFactory.create(destination=destination, failed=True, name="Catalogue")
+    assert str(unknown.id) in list_export_ids(staff, attention="yes")
+    path = plan(operator, "dismiss", unknown, delivered, failed)
+
+    text = text_of(operator.get(path))
+    submit_form(operator, path, **REASON)
+    run_bulk_actions()
+
+    assert re.search(r"To be dismissed \(2\) Catalogue .* Magazine .* Nothing to dismiss \(1\) Raffle", text)
+    assert "leave Needs attention for everyone" in text
+    assert "That includes 1 export whose outcome is unknown." in text
+    assert set(Dismissal.objects.values_list("job_id", flat=True)) == {unknown.id, failed.id}
+    assert list_export_ids(staff, attention="yes") == []
 
 
 def test_bulk_action_ignores_exports_of_other_tenants(operator: RoleClient, destination: Destination) -> None:

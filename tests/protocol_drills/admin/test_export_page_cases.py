@@ -309,7 +309,7 @@ def test_queued_export_shows_why_it_is_waiting(viewer: RoleClient, approved_dest
     assert fetch_banner(viewer, job).startswith("Waiting for its turn | Earlier exports to")
 
     Destination.objects.filter(id=approved_destination.id).update(is_enabled=False)
-    assert fetch_banner(viewer, job).startswith("It will not be allowed to start | The partner is disabled.")
+    assert fetch_banner(viewer, job).startswith("It is not allowed to start now | The partner is disabled.")
 
 
 def test_page_shows_the_stages_that_an_export_reached(viewer: RoleClient, destination: Destination) -> None:

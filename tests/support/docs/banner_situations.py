@@ -12,6 +12,7 @@ from exports.actions.review_rewind import drop_item
 from exports.admin.exports.situations import Situation, load_situation, load_situations
 from exports.choices import HoldCause
 from exports.delivery.evidence import Found, Interrupted, NameTaken, StatResult
+from exports.files.safety import Check
 from exports.models import Destination, DuplicateState, ExportJob, Hold, RecallState, StoredFile, Tenant
 from exports.queries.rewind_review import Review
 from exports.queue.holds import hold_for_sources
@@ -288,7 +289,8 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "Its partner is paused": hold(HoldCause.PAUSED, "Shop closed"),
         "Its hold has an end": hold(HoldCause.PAUSED, "Shop closed", until=FAR_FUTURE),
         "An import is due": [histories.queued, wait_for_import],
-        "A safety check holds it": [histories.queued, guard],
+        "A safety check holds it": [partial(start, counted_rows=396), guard],
+        "That check gives no count": [partial(start, counted_rows=396), partial(guard, check=Check.NO_IMPORT)],
         "A later export has overtaken it": [histories.queued, guard, overtake],
         "Earlier exports are running": hold(HoldCause.FULL, "The limit is reached."),
         "Their server is down": hold(HoldCause.UNREACHABLE, "The connection was refused.", is_outage=True),

@@ -157,7 +157,7 @@ CLAIMS: Final = (
     Claim(
         STARTING,
         r"It starts (as soon as|by itself|when|once|in|at)|Starts in|It can still be cancelled|If you cancel it now"
-        r"|Waiting (to start|for its turn)\.|We are preparing the file|It would send|Cancel before sending begins"
+        r"|Waiting (to start|for its turn)\.|We are preparing the file|we counted|Cancel before sending begins"
         r"|Cancel it in time|Held by a safety check\.|It waits for a person|The hold ends by itself",
         lambda truth, job: job.id not in truth.started,
     ),

@@ -17,6 +17,7 @@ from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.admin.match_counts import describe_rows
 from exports.choices import HoldCause
+from exports.files.safety import COUNTING_CHECKS, Finding
 from exports.models import Hold
 from exports.operations import health
 from exports.queries import evidence_text
@@ -35,7 +36,7 @@ REPLACEMENT_FATES: Final[dict[str, str]] = {
 
 
 def list_prospects(steps: NextSteps) -> Iterator[str]:
-    """Yield what an export that has not begun to send would send, and what it waits for."""
+    """Yield what an export that has not begun to send waits for, and how many rows were counted for it."""
     situation = steps.situation
     job = situation.job
     if not situation.is_cancellable or situation.rejections or situation.is_not_needed:
@@ -51,12 +52,19 @@ def list_prospects(steps: NextSteps) -> Iterator[str]:
 
     creation = situation.history.request
     # After a change of partner, another contract decides who is selected.
-    if creation and creation.counted_rows is not None and not situation.history.terms:
+    if creation is None or creation.counted_rows is None or situation.history.terms:
+        return
+    if not _has_newer_count(situation.hold):
         rows = describe_rows(steps.request, creation.counted_rows, is_narrowed=creation.selection_id is not None)
-        if job.destination.traits.stores_files:
-            yield f"Its file would have {rows}."
-        else:
-            yield f"It would send {rows} to {job.destination.name}."
+        yield f"When it was requested, we counted {rows} for {job.destination.name}."
+
+
+def _has_newer_count(hold: ActiveHold | None) -> bool:
+    """Return whether the hold's reason gives a safety check's own count of contacts."""
+    if hold is None or hold.cause != HoldCause.GUARD:
+        return False
+    findings = Hold.objects.values_list("findings", flat=True).get(id=str(hold.id))
+    return any(Finding.model_validate(finding).check in COUNTING_CHECKS for finding in findings)
 
 
 def _say_what_ends_hold(hold: ActiveHold) -> str:

@@ -89,7 +89,9 @@ def tell_story(situation: Situation, *, may_have_been_sent: bool = False) -> Sto
 def _tell_waiting(situation: Situation) -> Story:
     hold = situation.hold
     if situation.rejections:
-        return Story("It will not be allowed to start", situation.rejections)
+        return Story(
+            "It is not allowed to start now", (*situation.rejections, "If that changes, it may still be sent.")
+        )
     if hold is None:
         return Story("Waiting to start", summary="Waiting to start")
 
