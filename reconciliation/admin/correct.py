@@ -72,7 +72,7 @@ class CorrectView(AnswerPage):
         deed = "use “Resend all contacts”, and then start an export from the partner's page"
         notes.append(advise(self.request, job.tenant_id, "add_exportjob", deed))
         if choose_list_repair(job) is ListRepair.REPLACE_LIST:
-            request = f"Also ask {job.destination.name} to replace their list with the new file."
+            request = f"Also ask {job.destination.name} to replace their list with the first file after that resend."
             notes.append(f"{request} Otherwise they keep people whom the lost file removed.")
 
         link = ("Resend all contacts", reverse("admin:exports_destination_resend", args=[job.destination_id]))

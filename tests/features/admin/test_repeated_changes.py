@@ -175,7 +175,7 @@ def test_list_is_replaced_if_a_lost_file_removed_an_erased_person(shop: LetterSh
     advice, repeat = follow_advice_on_lost_file(shop, lost)
 
     assert "ann" in build_list(shop, first, repeat)
-    assert "ask Letter shop to replace their list with the new file" in advice
+    assert "ask Letter shop to replace their list with the first file after that resend" in advice
     assert build_list(shop, repeat) == PEOPLE.keys() - {"ann"}
 
 
