@@ -141,11 +141,12 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
 def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
     """Return the `Failed` and `OutcomeUnknown` exports that were neither replaced nor dismissed.
 
-    A replacement is also omitted if its original export is `Completed`. So is a delta that was repeated since.
+    A replacement is also omitted if an earlier export of its key is `Completed`. So is a delta that was repeated since.
     """
     original = Coalesce(OuterRef("replaces_job_id"), OuterRef("id"))
-    later = ExportJob.objects.filter(replaces_job_id=original, created_at__gt=OuterRef("created_at"))
-    replacements = later.exclude(status__in=(Status.CANCELED, Status.STOPPED, Status.REJECTED))
+    is_later_or_delivered = Q(created_at__gt=OuterRef("created_at")) | Q(status=Status.COMPLETED)
+    candidates = ExportJob.objects.filter(is_later_or_delivered, replaces_job_id=original)
+    replacements = candidates.exclude(status__in=(Status.CANCELED, Status.STOPPED, Status.REJECTED))
 
     failed = scope.narrow(ExportJob.objects.filter(status__in=(Status.FAILED, Status.OUTCOME_UNKNOWN)))
     failed = failed.alias(repeated_by=select_repeating_export()).filter(repeated_by=None)

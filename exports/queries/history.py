@@ -13,6 +13,7 @@ from django.db.models.functions import RowNumber
 from exports.contracts.contract import Contract
 from exports.contracts.versions import prefetch_contracts, read_contract
 from exports.delivery.evidence import Document, Evidence, NameTaken, PartnerStatement, Published, decode
+from exports.delivery.renames import is_rename_refused
 from exports.models import (
     AttemptProgress,
     AuthorizedFile,
@@ -99,6 +100,11 @@ class History:
         return next((record for record in self.attempt_evidence if isinstance(record, NameTaken)), None)
 
     @property
+    def is_rename_refused(self) -> bool:
+        """Whether the server refused every try of the current attempt to give the data file its final name."""
+        return is_rename_refused(self.attempt_evidence, self.job.expected_file_name)
+
+    @property
     def late_events(self) -> list[ExportAttemptEvent]:
         """The evidence that was recorded after the last change of status."""
         transition = self.last_transition
@@ -160,6 +166,9 @@ class History:
     @cached_property
     def recalls(self) -> list[Recall]:
         return _load_recalls([self])[self.job.id]
+
+    def has_recall(self, request: CancellationRequest) -> bool:
+        return any(recall.request_id == request.id for recall in self.recalls)
 
     def is_mistake_report(self, request: CancellationRequest) -> bool:
         return any(recall.request_id == request.id and recall.is_mistake_report for recall in self.recalls)

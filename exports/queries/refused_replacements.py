@@ -11,7 +11,6 @@ from typing import NamedTuple
 from uuid import UUID
 
 from exports.delivery.evidence import Published
-from exports.delivery.renames import is_rename_refused
 from exports.delivery.statements import find_current_statement
 from exports.models import ExportJob
 from exports.queries.evidence_text import is_user_decision
@@ -29,13 +28,13 @@ class RefusedReplacement(NamedTuple):
 def find_refused_replacement(same_key: Sequence[History]) -> RefusedReplacement | None:
     """Return the pair among an original and its replacements, which are given oldest first."""
     *earlier_exports, latest = same_key  # No replacement can follow one whose outcome is unknown.
-    if not _is_unknown_replacement(latest.job) or not _is_refused(latest):
+    if not _is_unknown_replacement(latest.job) or not latest.is_rename_refused:
         return None
 
     refusals = [event for event in latest.attempt_events if isinstance(latest.evidence.get(event.id), Published)]
     refused_at = refusals[-1].recorded_at
     for earlier in reversed(earlier_exports):
-        if _may_have_arrived(earlier) and not _is_refused(earlier) and not _is_denied_since(earlier, refused_at):
+        if _may_have_arrived(earlier) and not earlier.is_rename_refused and not _is_denied_since(earlier, refused_at):
             return RefusedReplacement(latest.job, earlier.job)
     return None
 
@@ -59,10 +58,6 @@ def load_refused_replacements(histories: Iterable[History]) -> dict[UUID, Refuse
 
 def _is_unknown_replacement(job: ExportJob) -> bool:
     return job.replaces_job_id is not None and job.status == Status.OUTCOME_UNKNOWN
-
-
-def _is_refused(history: History) -> bool:
-    return is_rename_refused(history.attempt_evidence, history.job.expected_file_name)
 
 
 def _may_have_arrived(history: History) -> bool:

@@ -155,6 +155,8 @@ def _say_whether_control_file_follows(case: AttemptCase) -> str:
         return f"{withheld}: {format_actor(request.requested_by)} {deed}."
     if evaluate_file(delivery, delivery.files[0]).conclusion is not Conclusion.COMPLETED:
         then = "If we see the data file there later, save this answer again."
+        if not delivery.terms.can_check_files:
+            then = "If they can use the data file without it, open “Decide otherwise”, and mark it as delivered."
         return f"{withheld}: our own records do not show that the data arrived complete. {then}"
     if not find_missing_files(delivery):
         return "Our records show that the control file was delivered, so we do not send it again."

@@ -88,10 +88,11 @@ class Task(Enum):
     RUN_AGAIN = auto()
 
 
-OUTCOME_TASKS: Final = frozenset(
-    {Task.RECONCILE, Task.MARK_AS_DELIVERED, Task.MARK_AS_NOT_DELIVERED, Task.ASK_ABOUT_EARLIER_FILE, Task.CORRECT}
-)
-"""The tasks that settle whether a file has arrived."""
+ARRIVAL_TASKS: Final = frozenset({Task.RECONCILE, Task.MARK_AS_DELIVERED, Task.ASK_ABOUT_EARLIER_FILE, Task.CORRECT})
+"""The tasks that can share a telephone call with a request to delete the file.
+
+`MARK_AS_NOT_DELIVERED` must wait: it would end that request, although the partner has the earlier file.
+"""
 
 
 class Advice(NamedTuple):
@@ -225,7 +226,8 @@ class NextSteps:
         if correction or is_correctable(disputed):
             return Advice(Task.CORRECT, correction, "correct_exportjob", disputed)
         replacement = self.situation.replacement
-        if replacement and replacement.status not in TERMINAL:  # If that fails, a correction may become possible.
+        # If that fails, or is marked as not delivered, a correction may become possible.
+        if replacement and (replacement.status not in TERMINAL or self.situation.refused_replacement):
             return _open("Open its replacement", replacement)
         if self.situation.job.status != Status.FAILED:  # A cancelled replacement cannot be dismissed.
             return _open("Open the original", disputed.job)
@@ -316,7 +318,7 @@ class NextSteps:
 
     @property
     def suggested(self) -> StepLink | None:
-        if self.is_partner_first and self.advice.task not in OUTCOME_TASKS:
+        if self.is_partner_first and self.advice.task not in ARRIVAL_TASKS:
             return None
         return self.advice.step
 

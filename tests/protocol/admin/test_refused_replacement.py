@@ -222,3 +222,33 @@ def test_original_needs_its_checksum_after_a_restore(clerk: RoleClient, approved
     give_answer(clerk, url, **YES, sha256=get_file_hash(original))
 
     assert reload(original).status == Status.COMPLETED
+
+
+def test_advice_does_not_end_the_request_to_delete_a_mistake(
+    clerk: RoleClient, approved_destination: Destination
+) -> None:
+    replacement = situations.refuse_replacement(situations.unknown(approved_destination))
+    url = export_url(situations.report_mistake(replacement).id)
+
+    give_answer(clerk, find_suggested(clerk.get(url))["Reconcile the original"], **YES)
+
+    assert not any(find_suggested(clerk.get(url)).values())
+    assert "to delete" in fetch_banner(clerk, replacement)
+    assert set(list_export_ids(clerk, ATTENTION)) == {str(replacement.id)}
+
+
+def test_earlier_replacement_that_arrived_is_corrected_after_the_refused_one_is_denied(
+    clerk: RoleClient, approved_destination: Destination
+) -> None:
+    original = ExportFactory.create(destination=approved_destination, failed=True)
+    arrived = situations.mark_as_not_delivered(ExportFactory.create(original=original, publish_timed_out=True))
+    situations.refuse_replacement(original)
+
+    steps = {"Ask the partner about the earlier replacement": YES, "Reconcile": NO, "Correct the record": YES}
+    for label, answer in steps.items():
+        suggested = find_suggested(clerk.get(ATTENTION))
+        assert "Dismiss" not in suggested
+        give_answer(clerk, suggested[label], **answer)
+
+    assert list(ExportJob.objects.filter(status=Status.COMPLETED)) == [arrived]
+    assert list_export_ids(clerk, ATTENTION) == []

@@ -365,6 +365,9 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "A yes was followed by a no": [unknown, save_yes, save_no],
         "It needs a control file": [partial(start_under, terms=CONTROL_FILE, unknown=True)],
         "We cannot look into their folder": [partial(start_under, terms=WRITE_ONLY, unknown=True)],
+        "We cannot look there, and it needs a control file": [
+            partial(start_under, terms=WRITE_ONLY | CONTROL_FILE, publish_timed_out=True)
+        ],
         "A yes is saved": [unknown, save_yes],
         "A yes is saved, and it needs a control file": [
             partial(start_under, terms=CONTROL_FILE, unknown=True),
@@ -422,6 +425,8 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         ],
         "That failure was then cancelled": [histories.build_failed, add_replacement, cancel],
         "The replacement of that withdrawn failure": [histories.build_failed, add_replacement, cancel, its_replacement],
+        "A failure was cancelled after its replacement had gone": [histories.build_failed, deliver_replacement, cancel],
+        "That delivered replacement": [histories.build_failed, deliver_replacement, cancel, its_replacement],
         "That replacement was cancelled": [histories.build_failed, add_replacement, its_replacement, cancel],
         "That replacement failed, and was dismissed": [replacement_dismissed],
         "Its replacements were cancelled, stopped and rejected": [
@@ -583,6 +588,12 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             denied,
             partial(add_replacement, reconciled_to_failed=True),
             refuse_replacement,
+        ],
+        "The refused replacement was marked as not delivered first": [
+            denied,
+            refuse_replacement,
+            save_no,
+            mark_as_not_delivered,
         ],
         "The original was refused too": [histories.delivering, refuse_rename, refuse_replacement],
         "The original was never sent": [histories.build_failed, refuse_replacement],

@@ -160,7 +160,8 @@ def list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> 
     yield from _describe_replacement(situation, is_cause_told=is_cause_told)
     may_be_undelivered = situation.is_undelivered or job.status == Status.OUTCOME_UNKNOWN
     request = situation.late_cancellation
-    if request and not situation.recall and (may_be_undelivered or situation.unwanted_replacement):
+    was_recalled = request is not None and situation.history.has_recall(request)
+    if request and not situation.recall and (may_be_undelivered or not was_recalled):
         yield say_who_tried_to_cancel(situation, request)
     if not may_be_undelivered:
         if situation.is_dismissed:

@@ -94,6 +94,9 @@ def write_cancel_banner(steps: NextSteps) -> Banner:
         case CancellationOutcome.TOO_LATE if steps.situation.can_be_recalled:
             repeat = REPEAT_DELETED_CHANGES if history.is_delta else ""
             sentence = join_sentences("It is too late to cancel.", ask_to_delete(steps), repeat)
+        case _ if history.job.status == Status.FAILED and (latest := steps.situation.same_key[-1]).can_be_recalled:
+            advice = 'If its replacement should not have gone, <a href="{}">record that as a mistake</a>.'
+            sentence = join_sentences(NOT_THE_REPLACEMENT, format_html(advice, export_url(latest.job.id, "cancel")))
         case _ if history.job.status == Status.FAILED:
             sentence = f"There is nothing left to cancel. {MAY_BE_SENT_AGAIN}"
         case _:
@@ -267,7 +270,6 @@ def _describe_late_request(request: CancellationRequest, steps: NextSteps) -> No
     if situation.recall == request:
         return None
     sentence = format_html("Your request came too late: {}.", say_when_sending_began(request, situation.job))
-    has_recall = any(recall.request_id == request.id for recall in situation.history.recalls)
-    if has_recall or situation.is_undelivered:
+    if situation.history.has_recall(request) or situation.is_undelivered:
         return Notice("grey", sentence)
     return Notice("amber", sentence, (ask_to_delete(steps),))

@@ -368,6 +368,8 @@ def describe_unproved_delivery(delivery: Situation, *, is_only_export: bool) -> 
         yield from filter(None, _tell_disputed(history).why)
         return
 
+    if history.is_rename_refused:  # "File exists" speaks against a denial of an earlier file.
+        yield evidence_text.find_cause(history)
     answer = evidence_text.find_partner_answer(history)
     news = describe_news(answer, history) if answer else None
     yield news.sentence if news else "No answer from them is recorded."
