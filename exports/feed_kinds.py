@@ -195,7 +195,11 @@ class FeedKind(StrEnum):
         PROBLEM,
         "API token expires",
         "After that, its requests are refused, including any opt-outs. Exports are not held.",
-        Duty(("change_client",), "Have the client switched to a new token, and then revoke this one."),
+        Duty(
+            ("change_client",),
+            "Have the client switched to a new token, and then revoke this one. "
+            "If it has already expired, have the refused requests repeated.",
+        ),
     )
     MISSED = (
         "schedule.Missed",

@@ -32,7 +32,7 @@ from exports.queries.delivery_case import (
 )
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence
 from exports.queries.history import History, load_histories, load_history, prefetch_decisions, prefetch_found_files
-from exports.queries.refused_replacements import RefusedReplacement, load_refused_replacements
+from exports.queries.refused_replacements import RefusedPair, load_refused_pairs
 from exports.states import EventKind, Status
 from reconciliation.actions import UserEvidence
 from reconciliation.corrections import (
@@ -64,7 +64,7 @@ class AttemptCase:
     `other_files` are those that were seen under its name. A yes may be about one of them.
     `was_file_seen` says whether any file was, even one that looks like ours.
     `may_be_replaced` says whether its partner, its contract and the exports with its key allow a replacement.
-    `refused` is the pair with its delivery key, whether or not this export is one of the two.
+    `refused_pair` is any refused replacement with its key, and its probable sender. This export may be neither.
     """
 
     history: History
@@ -74,7 +74,7 @@ class AttemptCase:
     other_files: list[StatResult]
     was_file_seen: bool
     may_be_replaced: bool
-    refused: RefusedReplacement | None
+    refused_pair: RefusedPair | None
 
     @property
     def job(self) -> ExportJob:
@@ -113,13 +113,13 @@ class AttemptCase:
     @property
     def is_yes_about_earlier_file(self) -> bool:
         """Whether a yes is probably about an earlier export: this replacement was refused, and nothing proves it."""
-        is_refused = self.refused is not None and self.refused.replacement == self.job
+        is_refused = self.refused_pair is not None and self.refused_pair.replacement == self.job
         return is_refused and self.proven_status is not Status.COMPLETED
 
     @property
     def is_probable_sender(self) -> bool:
         """Whether this export's file is the likely reason why the server has refused a replacement."""
-        return self.refused is not None and self.refused.probable_sender == self.job
+        return self.refused_pair is not None and self.refused_pair.probable_sender == self.job
 
     @property
     def may_be_marked_delivered(self) -> bool:
@@ -209,7 +209,7 @@ def load_attempt_case(job_id: UUID) -> AttemptCase:
     # Read first: a decision is refused if there is more evidence than this, so the page never shows less.
     evidence = load_evidence(job)
     history = load_history(job)
-    refused = load_refused_replacements([history]).get(job.original_id)
+    refused = load_refused_pairs([history]).get(job.original_id)
     return _build_case(history, evidence, load_case_for_user(job), find_refusal(history.original), refused)
 
 
@@ -223,7 +223,7 @@ def load_attempt_cases(jobs: Sequence[ExportJob]) -> list[AttemptCase]:
     prefetch_decisions(histories)
     prefetch_found_files(histories)
     obstacles = find_refusals([history.original for history in histories])
-    refused = load_refused_replacements(histories)
+    refused = load_refused_pairs(histories)
 
     cases = []
     for history in histories:
@@ -241,7 +241,7 @@ def _build_case(
     evidence: tuple[Evidence, ...],
     delivery: Case | None,
     obstacle: str,
-    refused: RefusedReplacement | None,
+    refused: RefusedPair | None,
 ) -> AttemptCase:
     """`obstacle` is why the partner or its contract allows no replacement, if so."""
     job = history.job
@@ -253,7 +253,16 @@ def _build_case(
     other_files = list_other_files(seen, delivery.files[0]) if delivery else []
     has_delivered_original = job.replaces_job_id is not None and history.original.status == Status.COMPLETED
     may_be_replaced = history.replacement in {None, job} and not obstacle and not has_delivered_original
-    return AttemptCase(history, evidence, delivery, is_yes_enough, other_files, bool(seen), may_be_replaced, refused)
+    return AttemptCase(
+        history,
+        evidence,
+        delivery,
+        accepts_unproved_answer=is_yes_enough,
+        other_files=other_files,
+        was_file_seen=bool(seen),
+        may_be_replaced=may_be_replaced,
+        refused_pair=refused,
+    )
 
 
 def describe_needed_proof(case: Case | None) -> str:

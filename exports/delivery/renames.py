@@ -19,7 +19,7 @@ from exports.delivery.evidence import (
 )
 
 SSH_FX_NO_SUCH_FILE: Final = 2
-"""An SFTP status code (draft-ietf-secsh-filexfer-02, section 7)."""
+"""An SFTP status code (draft-ietf-secsh-filexfer-02, section 7). This layer may not import the client's constant."""
 
 
 def is_rename_refused(evidence: Sequence[Evidence], name: str | None) -> bool:

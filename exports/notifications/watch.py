@@ -46,16 +46,17 @@ def run() -> None:
     _report_only_once(FeedKind.DISPUTED, disputes - _find_rejected(disputes))
 
     # Last, because this fails after an upgrade from 2.2 until `setup` has applied the grants.
-    _save_new(_find_expiring_tokens())
+    if token_events := list(_find_expiring_tokens()):
+        # The defaults of 2.2 lack this kind. They would miss its events if a client read the feed, which numbers
+        # them, before the notification job has run.
+        update_defaults()
+        _save_new(token_events, identified_by="subject_id")
 
 
-def _save_new(events: Iterable[FeedEvent]) -> None:
+def _save_new(events: Iterable[FeedEvent], *, identified_by: str = "detail") -> None:
     for event in events:
-        same = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "kind", "detail")}
+        same = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "kind", identified_by)}
         if not FeedEvent.objects.filter(**same).exists():
-            # After an upgrade, the defaults may still lack this kind. They would miss the event if a client
-            # read the feed, which numbers it, before the notification job has run.
-            update_defaults()
             event.save()
 
 

@@ -1,7 +1,7 @@
 """Finds the export whose file a partner probably has, if its server has refused a replacement (invariant I8).
 
 Both exports have one file name, so the partner's yes does not say which one arrived. A refused rename leaves the final
-file as it was, which points to the earlier one. That decides only which export to ask about, and never an outcome.
+file as it was, which points to the earlier one. So that one is asked about first. The refusal alone records no outcome.
 """
 
 from collections import defaultdict
@@ -18,14 +18,14 @@ from exports.queries.history import History, load_histories
 from exports.states import Status
 
 
-class RefusedReplacement(NamedTuple):
+class RefusedPair(NamedTuple):
     """A refused replacement whose outcome is unknown, and the latest earlier export that may have used its name."""
 
     replacement: ExportJob
     probable_sender: ExportJob
 
 
-def find_refused_replacement(same_key: Sequence[History]) -> RefusedReplacement | None:
+def find_refused_pair(same_key: Sequence[History]) -> RefusedPair | None:
     """Return the pair among an original and its replacements, which are given oldest first."""
     *earlier_exports, latest = same_key  # No replacement can follow one whose outcome is unknown.
     if not _is_unknown_replacement(latest.job) or not latest.is_rename_refused:
@@ -35,11 +35,11 @@ def find_refused_replacement(same_key: Sequence[History]) -> RefusedReplacement 
     refused_at = refusals[-1].recorded_at
     for earlier in reversed(earlier_exports):
         if _may_have_arrived(earlier) and not earlier.is_rename_refused and not _is_denied_since(earlier, refused_at):
-            return RefusedReplacement(latest.job, earlier.job)
+            return RefusedPair(latest.job, earlier.job)
     return None
 
 
-def load_refused_replacements(histories: Iterable[History]) -> dict[UUID, RefusedReplacement | None]:
+def load_refused_pairs(histories: Iterable[History]) -> dict[UUID, RefusedPair | None]:
     """Return the pairs among the exports' delivery keys, by the original's ID. `History.related` should be loaded.
 
     Usually no replacement has an unknown outcome, and then this takes no query.
@@ -53,7 +53,7 @@ def load_refused_replacements(histories: Iterable[History]) -> dict[UUID, Refuse
     by_original = defaultdict(list)
     for history in load_histories(sorted(jobs, key=lambda job: job.created_at)).values():
         by_original[history.job.original_id].append(history)
-    return {original_id: find_refused_replacement(same_key) for original_id, same_key in by_original.items()}
+    return {original_id: find_refused_pair(same_key) for original_id, same_key in by_original.items()}
 
 
 def _is_unknown_replacement(job: ExportJob) -> bool:

@@ -22,7 +22,6 @@ from reconciliation.admin.answer_page import AnswerPage
 from reconciliation.case import describe_needed_proof
 from reconciliation.corrections import accepts_unproved_answer
 
-ARRIVAL_IS_PROVED: Final = "Our records prove that this file arrived."
 CANNOT_SEND: Final = "Nothing can be sent to this partner at present."
 
 
@@ -42,46 +41,25 @@ class CorrectView(AnswerPage):
         return _find_record_obstacle(situation.history) is not None
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        context = super().get_context_data(**kwargs)
+        lost_changes = _advise_on_lost_changes(self.request, self.history)
+        context = super().get_context_data(lost_changes=lost_changes, **kwargs)
         if context["form"].is_against_proof:
             context["notice"] = self._warn_of_proof()
         return context
 
     def _warn_of_proof(self) -> Notice:
-        job = self.record
-        contract = read_contract(job.destination.active_contract_id)
-        if self.history.is_delta and contract and contract.only_changes:
-            return self._advise_on_lost_changes()
+        sentence = "Our records prove that this file arrived."
+        if _needs_resend_if_lost(self.history):
+            return Notice("amber", sentence, ("If they have lost it, the record is right.",))
 
         advice = "If they have lost it, the record is right, and the file needs to be sent again."
         if step := self.steps.offer("again"):
-            return Notice("amber", ARRIVAL_IS_PROVED, (advice,), (("Run this export again", step.url),))
-        if not self._can_send:
+            return Notice("amber", sentence, (advice,), (("Run this export again", step.url),))
+        if not _can_send_again(self.record):
             advice += f" {CANNOT_SEND}"
         elif not may(self.request, "add_exportjob"):
-            advice += " " + advise(self.request, job.tenant_id, "add_exportjob", "run this export again")
-        return Notice("amber", ARRIVAL_IS_PROVED, (advice,))
-
-    def _advise_on_lost_changes(self) -> Notice:
-        """Never suggest "Run again": the next delta takes this one's changes for delivered (invariant I12)."""
-        job = self.record
-        notes = ["If they have lost it, their list is out of date, because each file has only the latest changes."]
-        if not self._can_send:
-            return Notice("amber", ARRIVAL_IS_PROVED, (*notes, CANNOT_SEND))
-
-        deed = "use “Resend all contacts”, and then start an export from the partner's page"
-        notes.append(advise(self.request, job.tenant_id, "add_exportjob", deed))
-        if choose_list_repair(job) is ListRepair.REPLACE_LIST:
-            request = f"Also ask {job.destination.name} to replace their list with the first file after that resend."
-            notes.append(f"{request} Otherwise they keep people whom the lost file removed.")
-
-        link = ("Resend all contacts", reverse("admin:exports_destination_resend", args=[job.destination_id]))
-        links = (link,) if may(self.request, "add_exportjob") else ()
-        return Notice("amber", ARRIVAL_IS_PROVED, tuple(notes), links)
-
-    @property
-    def _can_send(self) -> bool:
-        return bool(self.record.tenant.is_active and self.record.destination.is_enabled)
+            advice += " " + advise(self.request, self.record.tenant_id, "add_exportjob", "run this export again")
+        return Notice("amber", sentence, (advice,))
 
     def decide(self, decision: Decision, **_: Any) -> DecisionResult:
         return correct_outcome(decision)
@@ -106,7 +84,43 @@ class LateAnswerView(AnswerPage):
         return _find_status_obstacle(history.job)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        return super().get_context_data(notice=CorrectView.find_obstacle(self.request, self.history), **kwargs)
+        return super().get_context_data(
+            notice=CorrectView.find_obstacle(self.request, self.history),
+            lost_changes=_advise_on_lost_changes(self.request, self.history),
+            **kwargs,
+        )
+
+
+def _can_send_again(job: ExportJob) -> bool:
+    return bool(job.tenant.is_active and job.destination.is_enabled)
+
+
+def _needs_resend_if_lost(history: History) -> bool:
+    """Return whether "Run again" would leave out this file's changes, which count as delivered (invariant I12)."""
+    if history.job.status != Status.COMPLETED or not history.is_delta:
+        return False
+    contract = read_contract(history.job.destination.active_contract_id)
+    return contract is not None and contract.only_changes
+
+
+def _advise_on_lost_changes(request: HttpRequest, history: History) -> Notice | None:
+    if not _needs_resend_if_lost(history):
+        return None
+    job = history.job
+    sentence = "This file had only changes. If they have lost it, their list is out of date."
+    if not _can_send_again(job):
+        return Notice("grey", sentence, (CANNOT_SEND,))
+
+    deed = "use “Resend all contacts”, and then start an export from the partner's page"
+    notes = [advise(request, job.tenant_id, "add_exportjob", deed)]
+    if choose_list_repair(job) is ListRepair.REPLACE_LIST:
+        notes.append(
+            f"Also ask {job.destination.name} to replace their list with the first file after that resend. "
+            "Otherwise they may keep people whom the lost file removed."
+        )
+
+    link = ("Resend all contacts", reverse("admin:exports_destination_resend", args=[job.destination_id]))
+    return Notice("grey", sentence, tuple(notes), (link,) if may(request, "add_exportjob") else ())
 
 
 def _find_status_obstacle(job: ExportJob) -> Notice | None:

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Any, NamedTuple
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
@@ -47,7 +47,7 @@ from exports.admin.base.forms import MAX_REASON_LENGTH, ActionForm, long_text, p
 from exports.admin.base.lists import PAGE_SIZE
 from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
-from exports.admin.exports.bulk_cancel import group_by_prospect, list_recalled
+from exports.admin.exports.bulk_cancel import ProspectGroup, Row, group_by_prospect, list_recalled
 from exports.admin.exports.bulk_replace import BulkReplaceForm, ReplacementPlan, plan_replacements
 from exports.admin.exports.dismiss import NOTHING_ELSE_CHANGES
 from exports.admin.exports.filter_form import ExportFilterForm
@@ -331,18 +331,10 @@ def _plan_dismissals(request: HttpRequest, page: BulkView) -> HttpResponse:
     )
 
 
-class DismissalGroup(NamedTuple):
-    """Exports with the same expected outcome. `newest` has as many as a user can tick on one page."""
-
-    title: str
-    total: int
-    newest: list[Situation]
-
-
-def _build_dismissal_group(outcome: str, situations: list[Situation]) -> DismissalGroup:
+def _build_dismissal_group(outcome: str, situations: list[Situation]) -> ProspectGroup:
     total = len(situations)
     newest = sorted(situations, key=lambda situation: situation.job.created_at, reverse=True)[:PAGE_SIZE]
-    return DismissalGroup(f"{DISMISSAL_HEADINGS[outcome]} ({total:,})", total, newest)
+    return ProspectGroup(f"{DISMISSAL_HEADINGS[outcome]} ({total:,})", total, [Row(situation) for situation in newest])
 
 
 def _list_dismissal_effects(dismissed: list[Situation]) -> Iterator[str]:

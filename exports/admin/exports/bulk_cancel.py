@@ -54,12 +54,12 @@ class Row(NamedTuple):
         if replacement is None:
             return self.details
         url = export_url(replacement.job.id)
-        warning = format_html('<a href="{}">Its replacement</a> can still be sent, unless you cancel that too.', url)
+        warning = format_html('<a href="{}">Its replacement</a> can still be sent, unless someone cancels it.', url)
         return (*self.details, warning)
 
 
 class ProspectGroup(NamedTuple):
-    """Exports with the same prospect. `rows` has only the newest, because someone who cancels is in a hurry."""
+    """Exports with the same prospect. `rows` has the newest, as many as a user can tick on one page."""
 
     title: str
     total: int

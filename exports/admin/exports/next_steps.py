@@ -227,7 +227,7 @@ class NextSteps:
             return Advice(Task.CORRECT, correction, "correct_exportjob", disputed)
         replacement = self.situation.replacement
         # If that fails, or is marked as not delivered, a correction may become possible.
-        if replacement and (replacement.status not in TERMINAL or self.situation.refused_replacement):
+        if replacement and (replacement.status not in TERMINAL or self.situation.refused_pair):
             return _open("Open its replacement", replacement)
         if self.situation.job.status != Status.FAILED:  # A cancelled replacement cannot be dismissed.
             return _open("Open the original", disputed.job)

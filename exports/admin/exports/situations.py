@@ -42,7 +42,7 @@ from exports.queries.history import (
 )
 from exports.queries.holds import ActiveHold, ask_policy, choose_shown_hold, list_holds
 from exports.queries.mailings import DROPPED, Mailing, Repeat, build_mailing, find_other_exports
-from exports.queries.refused_replacements import RefusedReplacement, find_refused_replacement
+from exports.queries.refused_replacements import RefusedPair, find_refused_pair
 from exports.queries.replacements import find_proven_unsent, find_rewound
 from exports.states import REPLACEABLE_FAILURES, UNDELIVERED, CancellationOutcome, EventKind, FailureReason, Status
 
@@ -180,14 +180,14 @@ class Situation:
         return pair if self.is_disputed or self.job.status == Status.OUTCOME_UNKNOWN else None
 
     @property
-    def refused_replacement(self) -> RefusedReplacement | None:
-        """The pair with this delivery key, whether or not this export is one of the two."""
-        return find_refused_replacement([situation.history for situation in self.same_key])
+    def refused_pair(self) -> RefusedPair | None:
+        """Any refused replacement with this delivery key, and its probable sender. This export may be neither."""
+        return find_refused_pair([situation.history for situation in self.same_key])
 
     @property
     def probable_sender(self) -> "Situation | None":
         """The earlier export whose file the partner probably has, if their server has refused this replacement."""
-        pair = self.refused_replacement
+        pair = self.refused_pair
         if pair is None or pair.replacement != self.job:
             return None
         return next(other for other in self.same_key if other.job == pair.probable_sender)

@@ -27,7 +27,9 @@ class ResendView(PartnerFormPage):
     title = "Resend all contacts to {record}"
     submit_label = "Resend all contacts"
     effects = (
-        "The next file that we prepare contains every selected contact and repeats earlier removals.",
+        "The next file that we prepare contains every selected contact.",
+        "If the contract has removal rows, it repeats those that we still have.",
+        "We forget a delivered removal after an erasure, or after the retention period.",
         "This starts no export, but an export that is already waiting counts as the next one.",
         "An export that has already started may still send only changes.",
     )

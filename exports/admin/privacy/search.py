@@ -355,12 +355,12 @@ class SearchView(FormPage[Any]):
         by_id = PrivacyRequest.objects.select_related("tenant").prefetch_related("links").in_bulk(request_ids)
         recorded = [by_id[request_id] for request_id in request_ids]
         if len(recorded) > 1:
-            pages = [(reverse("admin:privacy_request", args=[request.id]), request.tenant.name) for request in recorded]
+            pages = [(reverse("admin:privacy_request", args=[copy.id]), copy.tenant.name) for copy in recorded]
             links = format_html_join(", ", '<a href="{}">{}</a>', pages)
             messages.success(self.request, format_html("Recorded the request in: {}.", links))
 
-        confirmed = [request for request in recorded if request.contact_ids]
-        matched = [request for request in recorded if not request.is_unmatched]
+        confirmed = [copy for copy in recorded if copy.contact_ids]
+        matched = [copy for copy in recorded if not copy.is_unmatched]
         preferred = confirmed or matched or recorded
         return redirect("admin:privacy_request", preferred[0].id)
 

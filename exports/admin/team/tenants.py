@@ -90,10 +90,12 @@ class EditTenantView(FormPage[Tenant]):
         return super().get_form_kwargs() | {"instance": self.record}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        if not self.record.is_active and (waiting := point_to_waiting_exports(self.request, self.record)):
+        context = super().get_context_data(**kwargs)
+        is_active = context["form"].initial["is_active"]  # Validation has put the posted value into `record`.
+        if not is_active and (waiting := point_to_waiting_exports(self.request, self.record)):
             sentence = "If you activate this organization, its waiting exports can be sent."
-            kwargs["notice"] = Notice("amber", sentence, (waiting,))
-        return super().get_context_data(**kwargs)
+            context["notice"] = Notice("amber", sentence, (waiting,))
+        return context
 
     def act(self, form: TenantForm) -> None:
         with team.lock_team():

@@ -188,6 +188,16 @@ def test_advice_on_a_lost_file_names_who_may_resend(shop: LetterShop) -> None:
     assert "/resend/" not in page.text
 
 
+@pytest.mark.parametrize(("username", "page"), [("rosa", "answer"), ("rudi", "correct")])
+def test_advice_on_a_lost_file_needs_no_proof_of_its_delivery(shop: LetterShop, username: str, page: str) -> None:
+    job = ExportFactory.create(destination=shop.destination, publish_timed_out=True)
+    decisions.reconcile(job, decided_by="user:rosa")
+
+    form = shop.sign_in_as("Reconciliation staff", username=username).get(export_url(job.id, page))
+
+    assert "use “Resend all contacts”" in text_of(form)
+
+
 def test_first_file_after_a_restore_removes_the_objectors(shop: LetterShop) -> None:
     first = shop.export()
     suppress(shop.tenant, external_id="ann")

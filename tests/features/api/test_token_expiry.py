@@ -8,7 +8,7 @@ import pytest
 from django.core import mail
 
 from config.dev.partner import PartnerAccount
-from exports.models import ClientToken, Tenant
+from exports.models import Client, ClientToken, FeedEvent, Tenant
 from exports.support.dates import format_time
 from tests.support.background import run_job
 from tests.support.console.pages import read_token, sign_in_as, signed_in, submit_form, text_of
@@ -84,6 +84,17 @@ def test_email_names_each_token_of_a_client(tenant: Tenant) -> None:
     emails = receive_emails()
 
     assert [emails.count(str(token)) for token in tokens] == [1, 1]
+
+
+@pytest.mark.usefixtures("ada")
+def test_renaming_the_client_brings_no_second_warning(tenant: Tenant) -> None:
+    ClientTokenFactory.create(client__tenants=[tenant])
+    receive_emails()
+
+    Client.objects.update(name="renamed")
+    receive_emails()
+
+    assert FeedEvent.objects.filter(kind="token.Expiring").count() == 1
 
 
 def test_only_administrators_of_the_clients_active_organizations_are_warned(tenant: Tenant) -> None:

@@ -190,7 +190,7 @@ def _describe_replacement(situation: Situation, *, is_cause_told: bool) -> Itera
         fate = REPLACEMENT_FATES[replacement.status]
         if (waiting := situation.stoppable_replacement) and waiting.is_not_needed:
             fate = "is not needed"
-        elif situation.refused_replacement:
+        elif situation.refused_pair:
             fate = "their server refused"
         yield format_html('It has <a href="{}">a replacement</a>, which {}.', export_url(replacement.id), fate)
 

@@ -189,8 +189,8 @@ def write_replacement_warning(steps: NextSteps, *, does_yes_stop_it: bool) -> Ba
 def write_refusal_warning(steps: NextSteps) -> Banner | None:
     """Return the banner of the pages that ask about a refused replacement, or about its probable sender."""
     situation = steps.situation
-    pair = situation.refused_replacement
-    if pair is None or situation.job not in pair:
+    pair = situation.refused_pair
+    if pair is None or situation.job not in {pair.replacement, pair.probable_sender}:
         return None
     if situation.job == pair.probable_sender:
         why = "Their server refused the replacement. If they have a file of this name, it is probably this one."
