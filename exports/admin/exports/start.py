@@ -440,10 +440,13 @@ class SendNowView(ExportAction):
     @classmethod
     def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
         hold = situation.hold
-        return hold is not None and hold.cause == HoldCause.DELAYED and not situation.should_not_start
+        is_delayed = hold is not None and hold.cause == HoldCause.DELAYED
+        return is_delayed and not situation.should_not_start and not situation.rejections
 
     def act(self, _form: forms.Form) -> None:
         if self.situation.should_not_start:
             messages.warning(self.request, "It was not started early, because there is news about the first file.")
+        elif self.situation.rejections:
+            messages.warning(self.request, "It was not started early, because it would be rejected now.")
         elif not send_now(self.record, self.actor):
             messages.warning(self.request, "This export is no longer waiting for its start time.")

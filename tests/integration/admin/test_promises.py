@@ -103,6 +103,19 @@ def count_received_rows(series: ExportSeries, job: ExportJob) -> int:
 # Disabling and enabling
 
 
+def test_send_now_does_not_end_the_wait_of_an_export_that_would_be_rejected(
+    series: ExportSeries, operator: RoleClient, administrator: RoleClient, settings_url: str
+) -> None:
+    job = start_for_tomorrow(operator, series)
+    submit_and_confirm(administrator, settings_url, state="disabled", **REASON)
+    assert "Send now" not in text_of(operator.get(export_url(job.id)))
+
+    page = operator.post(export_url(job.id, "send_now"), follow=True)
+
+    assert "it would be rejected now" in text_of(page)
+    assert Hold.objects.get(cause=HoldCause.DELAYED).ended_at is None
+
+
 def test_export_for_tomorrow_is_sent_if_its_partner_is_enabled_again(
     series: ExportSeries, operator: RoleClient, administrator: RoleClient, settings_url: str
 ) -> None:

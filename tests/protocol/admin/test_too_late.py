@@ -156,6 +156,7 @@ def test_form_for_several_asks_to_delete_only_a_recent_file_or_an_unknown_outcom
     assert banner(operator, old).startswith("Delivered")
     assert "It was a mistake" in text_of(operator.get(export_url(old.id)))
     assert "open it and click “It was a mistake”" in older
+    assert "ask for the deletion of the 2 files under “Too late to cancel”. Reason" in older
     result = text_of(operator.get(path)).partition("Each export")[0]
     for text in (recalled, result):
         assert [name for name in ("Raffle", "Magazine", "Appeal") if name in text] == ["Raffle", "Appeal"]

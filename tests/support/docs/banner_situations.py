@@ -595,6 +595,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             save_no,
             mark_as_not_delivered,
         ],
+        "The refused replacement was a mistake": [unknown, refuse_replacement, report_mistake],
         "The original was refused too": [histories.delivering, refuse_rename, refuse_replacement],
         "The original was never sent": [histories.build_failed, refuse_replacement],
     },

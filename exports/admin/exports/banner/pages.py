@@ -18,8 +18,8 @@ from exports.admin.exports.banner.explanation import (
 )
 from exports.admin.exports.banner.phrases import (
     NO_LONGER_PROVED,
-    PROBABLY_EARLIER,
     REPEAT_DELETED_CHANGES,
+    REPLACEMENT_REFUSED,
     announce_start,
     ask_partner,
     join_sentences,
@@ -202,8 +202,7 @@ def write_refusal_warning(steps: NextSteps) -> Banner | None:
         todo = Todo(f"{question} If so, select “never received it” below.", (link,))
     else:
         todo = Todo("Deal with the earlier export first.", (*suggest(steps.advice.step), link))
-    refusal = ("Their server refused this replacement.", PROBABLY_EARLIER)
-    return Banner("amber", "This page is about the replacement", refusal, todo)
+    return Banner("amber", "This page is about the replacement", (REPLACEMENT_REFUSED,), todo)
 
 
 def offer_correction(steps: NextSteps) -> Offer | None:

@@ -12,6 +12,7 @@ from exports.admin import status_text
 from exports.admin.base.formats import moment_tag
 from exports.admin.exports.banner.phrases import (
     PROBABLY_EARLIER,
+    REPLACEMENT_REFUSED,
     announce_start,
     ask_partner,
     say_when_sending_began,
@@ -229,7 +230,8 @@ def _tell_too_late(situation: Situation, request: CancellationRequest) -> Story:
         why = format_html("{} tried to cancel at {}, but {}.", requester, moment_tag(request.recorded_at), began)
     file = situation.history.stored_file
     downloads = "No download is recorded yet." if file and not file.downloads.all() else ""
-    return Story(f"Too late to cancel: the file {fate}", (why, downloads), summary)
+    refusal = REPLACEMENT_REFUSED if situation.probable_sender else ""
+    return Story(f"Too late to cancel: the file {fate}", (why, downloads, refusal), summary)
 
 
 def _tell_sent_twice(duplicate: Duplicate) -> Story:
