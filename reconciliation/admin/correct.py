@@ -107,7 +107,7 @@ def _advise_on_lost_changes(request: HttpRequest, history: History) -> Notice | 
     if not _needs_resend_if_lost(history):
         return None
     job = history.job
-    sentence = "This file had only changes. If they have lost it, their list is out of date."
+    sentence = "This partner gets only changes. If they have lost this file, their list is out of date."
     if not _can_send_again(job):
         return Notice("grey", sentence, (CANNOT_SEND,))
 
