@@ -158,7 +158,7 @@ class ClientTokenFactory(DjangoModelFactory[ClientToken]):
     used_at = factory.LazyAttribute(lambda token: timezone.now() - timedelta(days=token.days_idle))
 
 
-def issue_token(client: Client, lifetime: timedelta = timedelta(days=1), approver: User | None = None) -> str:
+def issue_token(client: Client, lifetime: timedelta = timedelta(days=365), approver: User | None = None) -> str:
     """Issue a token for an API client, and return the plaintext."""
     token = ClientToken.issue(client, lifetime, uuid4(), approver, issued_by=approver)
     assert token is not None
