@@ -4,7 +4,6 @@ A pair is derived from the history of its two exports, and only its closing is s
 replacement while a clerk saves the partner's yes, so neither of those two writes could be trusted to notice it.
 """
 
-from collections import defaultdict
 from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
@@ -19,7 +18,7 @@ from exports.models import CreationRequest, DuplicateClosure, ExportAttemptEvent
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import find_contradiction, is_unproved
 from exports.queries.exports import order_by_turn
-from exports.queries.history import History, load_histories, prefetch_decisions, prefetch_requests
+from exports.queries.history import History, group_by_original, load_histories, prefetch_decisions, prefetch_requests
 from exports.states import EventKind, Status
 
 
@@ -105,14 +104,11 @@ def find_open_duplicates(scope: TenantScope, limit: int) -> list[UUID]:
     """Return the ID of the earlier export of each open pair. Usually there is none, and then this takes one query."""
     original_ids = _find_candidates(scope, limit)
     jobs = ExportJob.objects.originals_and_replacements(original_ids)
-    histories = load_histories(sorted(jobs, key=lambda job: job.created_at)).values()
+    histories = load_histories(jobs).values()
     prefetch_requests(histories)
     prefetch_decisions(histories)
 
-    by_original = defaultdict(list)
-    for history in histories:
-        by_original[history.job.original_id].append(history)
-    duplicates = filter(None, map(find_duplicate, by_original.values()))
+    duplicates = filter(None, map(find_duplicate, group_by_original(histories).values()))
     return [duplicate.first.job.id for duplicate in duplicates if duplicate.is_open]
 
 

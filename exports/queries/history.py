@@ -330,6 +330,14 @@ def load_histories(jobs: Iterable[ExportJob]) -> dict[UUID, History]:
     return {job.id: History(job, events[job.id], cancellations[job.id], rejections[job.id]) for job in listed}
 
 
+def group_by_original(histories: Iterable[History]) -> dict[UUID, list[History]]:
+    """Return the exports of each delivery key, oldest first, by the original's ID."""
+    by_original = defaultdict(list)
+    for history in sorted(histories, key=lambda history: history.job.created_at):
+        by_original[history.job.original_id].append(history)
+    return by_original
+
+
 def prefetch_attempts(histories: Iterable[History]) -> None:
     """Load the `file`, `stored_file` and `progress` attributes of many `History` objects at once."""
     by_attempt = {history.job.attempt_id: history for history in histories if history.job.attempt_id}

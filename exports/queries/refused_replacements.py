@@ -4,7 +4,6 @@ Both exports have one file name, so the partner's yes does not say which one arr
 file as it was, which points to the earlier one. So that one is asked about first. The refusal alone records no outcome.
 """
 
-from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import NamedTuple
@@ -14,7 +13,7 @@ from exports.delivery.evidence import Published
 from exports.delivery.statements import find_current_statement
 from exports.models import ExportJob
 from exports.queries.evidence_text import is_user_decision
-from exports.queries.history import History, load_histories
+from exports.queries.history import History, group_by_original, load_histories
 from exports.states import Status
 
 
@@ -50,9 +49,7 @@ def load_refused_pairs(histories: Iterable[History]) -> dict[UUID, RefusedPair |
         if any(map(_is_unknown_replacement, relatives)):
             jobs.update(relatives)
 
-    by_original = defaultdict(list)
-    for history in load_histories(sorted(jobs, key=lambda job: job.created_at)).values():
-        by_original[history.job.original_id].append(history)
+    by_original = group_by_original(load_histories(jobs).values())
     return {original_id: find_refused_pair(same_key) for original_id, same_key in by_original.items()}
 
 

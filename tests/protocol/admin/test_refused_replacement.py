@@ -10,7 +10,6 @@ from exports.access import APPROVERS
 from exports.admin.exports.urls import export_url
 from exports.models import Destination, ExportJob, Tenant
 from exports.states import Status
-from exports.transports.sftp.terms import ExistenceCheck
 from tests.support import situations
 from tests.support.console.banners import fetch_banner, give_answer, read_banner, read_choice
 from tests.support.console.bulk_reconciliation import confirm, open_form, preview, tick
@@ -22,6 +21,7 @@ from tests.support.console.pages import (
     sign_in_with_all_roles,
     submit_form,
 )
+from tests.support.docs.banner_situations import WRITE_ONLY
 from tests.support.factories import ContactFactory, ExportFactory
 from tests.support.letter_shop import run_queued_exports
 from tests.support.queries import get_file_hash, reload
@@ -33,7 +33,6 @@ from tests.support.worker import LocalWorker
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
 ATTENTION = "/admin/attention/"
-WRITE_ONLY = {"existence_check": ExistenceCheck.NOT_ALLOWED, "may_read": False, "accepted_is_delivered": True}
 YES = {"statement": "received", "evidence_ref": "Pia by phone"}
 NO = {"statement": "missing", "evidence_ref": "Pia by phone"}
 MAX_STEPS = 6
