@@ -11,7 +11,7 @@ from config.dev.partner import PartnerAccount
 from exports.models import Client, ClientToken, FeedEvent, Tenant
 from exports.support.dates import format_time
 from tests.support.background import run_job
-from tests.support.console.pages import read_token, sign_in_as, signed_in, submit_form, text_of
+from tests.support.console.pages import find_link, read_token, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
 from tests.support.export_series import ExportSeries
@@ -39,11 +39,6 @@ def receive_emails() -> str:
     run_job("exports.report_late")
     run_job("exports.notify")
     return "\n".join(str(message.body) for message in mail.outbox)
-
-
-def find_link(page: Any, label: str) -> str:
-    (url,) = re.findall(rf'href="([^"]*)"[^>]*>\s*{label}', page.text)
-    return str(url)
 
 
 def revoke(administrator: RoleClient, token: ClientToken) -> None:

@@ -1,11 +1,9 @@
 """Tests that warnings reach those who can act on them, and that advice names someone who exists or the way out."""
 
-import re
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import timedelta
 from typing import Any
-from urllib.parse import urldefrag
 
 import pytest
 from django.contrib.auth.models import User
@@ -17,7 +15,7 @@ from exports.delivery.evidence import Acknowledged, Binding
 from exports.models import Destination, IdentifierList, PrivacyNotice, Tenant
 from exports.states import Status
 from tests.support import decisions, transitions
-from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, submit_form, text_of
+from tests.support.console.pages import EXPORTS, find_link, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import approve, finish_test, get_active_version_id, propose
 from tests.support.factories import (
@@ -54,11 +52,6 @@ NO_ADDRESS = "This partner has no address for notices."
 
 def add_member(role: str, tenant: Tenant, **values: Any) -> User:
     return UserFactory.create(tenants=[tenant], role=role, **values)
-
-
-def find_link(response: Any, label: str) -> str:
-    (url,) = re.findall(rf'href="([^"]+)">\s*{label}\s*<', response.text)
-    return urldefrag(str(url)).url
 
 
 def version_url(version: Any) -> str:

@@ -1,9 +1,7 @@
 """What a confirmation or a waiting export's page says still holds when the export's turn comes."""
 
 import html
-import re
 from datetime import timedelta
-from typing import Any
 
 import pytest
 from django.urls import reverse
@@ -19,6 +17,7 @@ from tests.support import safety_checks
 from tests.support.console.pages import (
     EXPORTS,
     fields_of,
+    find_link,
     list_export_ids,
     run_bulk_actions,
     sign_in_as,
@@ -88,11 +87,6 @@ def read_and_submit(web_client: RoleClient, url: str, **values: str) -> str:
     page = web_client.get(url)
     assert web_client.post(url, fields_of(page) | REASON | values).status_code == 302
     return text_of(page)
-
-
-def find_link(page: Any, label: str) -> str:
-    (url,) = re.findall(rf'<a href="([^"]+)">{re.escape(html.escape(label))}</a>', page.text)
-    return html.unescape(str(url))
 
 
 def count_received_rows(series: ExportSeries, job: ExportJob) -> int:

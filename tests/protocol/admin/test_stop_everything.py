@@ -1,11 +1,9 @@
 """The overview leads to stopping all exports, and no page hides a pause."""
 
-import re
-
 import pytest
 
 from exports.models import Destination
-from tests.support.console.pages import sign_in_as, submit_form, text_of
+from tests.support.console.pages import find_link, sign_in_as, submit_form, text_of
 from tests.support.factories import ExportFactory, HoldFactory, Recipient, TenantFactory
 from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker
@@ -16,16 +14,11 @@ OVERVIEW = "/admin/"
 ADMINISTRATORS = "Export administrators"
 
 
-def find_link(web_client: RoleClient, label: str) -> str:
-    (url,) = re.findall(rf'href="([^"]+)">{label}<', web_client.get(OVERVIEW).text)
-    return str(url)
-
-
 def test_stop_from_the_overview_sends_nothing(recipient: Recipient, local_worker: LocalWorker) -> None:
     administrator = sign_in_as(ADMINISTRATORS, recipient.tenant)
     job = ExportFactory.create(destination=recipient.destination)
 
-    submit_form(administrator, find_link(administrator, "Stop all exports"), reason="Wrong import")
+    submit_form(administrator, find_link(administrator.get(OVERVIEW), "Stop all exports"), reason="Wrong import")
     local_worker.run(job)
 
     assert recipient.list_files() == []
@@ -40,7 +33,7 @@ def test_overview_names_only_those_who_may_stop_everything(
     local = sign_in_as(ADMINISTRATORS, tenant, username="alice")
 
     assert "To stop all exports, ask ada." in text_of(operator.get(OVERVIEW))
-    form = local.get(find_link(local, "pause those of your organization"))
+    form = local.get(find_link(local.get(OVERVIEW), "pause those of your organization"))
     assert "Uploads in progress continue. They can no longer be stopped." in text_of(form)
 
 

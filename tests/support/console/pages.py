@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
-from html import unescape
+from html import escape, unescape
 from html.parser import HTMLParser
 from typing import Any
+from urllib.parse import urldefrag
 
 from django.contrib.auth.models import Group, Permission
 
@@ -68,6 +69,12 @@ def text_of(response: Any) -> str:
 def markup_of(response: Any) -> str:
     """Return a response's HTML on one line and without spaces around tags, however its template is wrapped."""
     return " ".join(response.content.decode().split()).replace("> ", ">").replace(" <", "<")
+
+
+def find_link(page: Any, label: str) -> str:
+    """Return the URL, without its fragment, of the only link whose text starts with `label`."""
+    (url,) = re.findall(rf'href="([^"]+)"[^>]*>\s*{re.escape(escape(label))}', page.text)
+    return urldefrag(unescape(str(url))).url
 
 
 def read_token(page: Any) -> str:
