@@ -72,8 +72,8 @@ def markup_of(response: Any) -> str:
 
 
 def find_link(page: Any, label: str) -> str:
-    """Return the URL, without its fragment, of the only link whose text starts with `label`."""
-    (url,) = re.findall(rf'href="([^"]+)"[^>]*>\s*{re.escape(escape(label))}', page.text)
+    """Return the URL, without its fragment, of the only link whose text is `label`."""
+    (url,) = re.findall(rf'href="([^"]+)"[^>]*>\s*{re.escape(escape(label))}\s*</a>', page.text)
     return urldefrag(unescape(str(url))).url
 
 
