@@ -15,7 +15,8 @@ from django.db.models import F
 
 from exports.access import find_possible_aliases
 from exports.actions.change_destination import lock_unarchived
-from exports.actions.proposed_schedules import apply_proposed, find_taken_names, read_proposed
+from exports.actions.proposed_schedules import apply_proposed, find_taken_names, list_changes_on_approval, read_proposed
+from exports.actions.schedule_checks import find_overlap
 from exports.background.backlogs import Backlog
 from exports.choices import Approval, BaselineChoice, HoldCause
 from exports.conf import get_settings
@@ -159,6 +160,8 @@ class ApprovalResult(Enum):
     """Another destination's contract uses the same files on the same account."""
     SCHEDULE_NAME_TAKEN = auto()
     """A proposed schedule has the name of one that a proposal cannot replace."""
+    SCHEDULES_OVERLAP = auto()
+    """A proposed schedule would send the same file as another, in the same minute."""
 
 
 def decide_contract(
@@ -316,6 +319,8 @@ def _find_conflict(version: DestinationContract, *, has_access: bool) -> Approva
         return ApprovalResult.OVERLAPS
     if find_taken_names(version.destination, read_proposed(version) or ()):
         return ApprovalResult.SCHEDULE_NAME_TAKEN
+    if find_overlap(version.destination, list_changes_on_approval(version)):
+        return ApprovalResult.SCHEDULES_OVERLAP
     return None
 
 

@@ -18,14 +18,21 @@ from exports.actions.proposed_schedules import (
     list_portable,
     read_proposed,
     store_proposed,
+    with_changes,
 )
-from exports.actions.schedule_checks import find_minute_problem, list_early_runs, list_exports_left_waiting
+from exports.actions.schedule_checks import (
+    find_minute_problem,
+    find_overlap,
+    list_early_runs,
+    list_exports_left_waiting,
+    list_rejected_on_approval,
+)
 from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import find_usable_keys
 from exports.contracts.versions import Versions, load_versions, read_contract
 from exports.errors import ArchivedError, SelectionError
-from exports.files.selections import check_selection
+from exports.files.selections import find_contract_conflict
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry, Destination, DestinationContract, Schedule, Tenant
 from exports.support.credentials import Credential
@@ -131,11 +138,13 @@ def apply_partner_file(
         if problems := list(_find_minute_problems(schedules, [*current, *in_force])):
             raise PartnerFileError(*problems)
 
-        changed = []
-        warnings = []
-        if file.schedules is not None:  # An empty list disables the schedules, but a missing one leaves them.
-            changed = list_changed(current, schedules)
-            warnings = _list_schedule_warnings(list_changed(in_force, schedules))
+        # An empty list disables the schedules, but a missing one leaves them.
+        wanted = current if file.schedules is None else schedules
+        changed = list_changed(current, wanted)
+        on_approval = list_changed(in_force, wanted)
+        if overlap := find_overlap(destination, on_approval):
+            raise PartnerFileError(f"schedules: {overlap.describe()}")
+        warnings = list(_list_schedule_warnings(destination, after, on_approval))
         is_changed = bool(changed) or before is None or before.model_dump() != after.model_dump()
 
         version = versions.base
@@ -149,7 +158,7 @@ def apply_partner_file(
 
         fields = get_fields(tenant.id)
         old_text = format_file(file.name, before, current, fields) if before else ""
-        new_text = format_file(file.name, after, _apply_changes(current, changed), fields)
+        new_text = format_file(file.name, after, with_changes(current, changed), fields)
         lines = difflib.unified_diff(old_text.splitlines(), new_text.splitlines(), "before", "after", lineterm="")
         transaction.set_rollback(is_dry_run)
 
@@ -184,16 +193,6 @@ def _lock_partner(tenant: Tenant, file: PartnerFile) -> tuple[Destination, bool]
     return destination, is_new
 
 
-def _apply_changes(current: list[Schedule], changes: list[ScheduleChange]) -> list[Schedule]:
-    """Return the schedules as they would be after `changes`. Nothing is saved."""
-    schedules = list(current)
-    for change in changes:
-        if change.old:
-            schedules.remove(change.old)
-        schedules.append(change.new)
-    return schedules
-
-
 def _list_schedules(destination: Destination, proposal: DestinationContract | None) -> list[Schedule]:
     """Return the schedules that a file can describe: those of `proposal` if it sets any, or else the partner's."""
     proposed = read_proposed(proposal)
@@ -221,13 +220,8 @@ def _find_schedule_problems(file: PartnerFile, schedules: list[Schedule]) -> Ite
     for index, schedule in enumerate(schedules):
         if schedule.next_run_at is None:
             continue  # A disabled schedule may predate the contract, and is checked when someone enables it.
-        if conflict := file.contract.find_value_conflict(schedule.column_values):
-            yield f"schedules.{index}.column_values: {conflict}"
-        try:
-            if schedule.selection:
-                check_selection(schedule.selection, file.contract)
-        except SelectionError as error:
-            yield f"schedules.{index}: {error}"
+        if conflict := find_contract_conflict(file.contract, schedule.selection, schedule.column_values):
+            yield f"schedules.{index}: {conflict}"
 
 
 def _find_minute_problems(schedules: list[Schedule], stored: list[Schedule]) -> Iterator[str]:
@@ -239,9 +233,15 @@ def _find_minute_problems(schedules: list[Schedule], stored: list[Schedule]) -> 
             yield f"schedules.{index}.cron: {problem}"
 
 
-def _list_schedule_warnings(changes: list[ScheduleChange]) -> list[str]:
-    warnings = [early_run.describe() for early_run in list_early_runs(changes)]
-    return warnings + [waiting.describe() for waiting in list_exports_left_waiting(changes)]
+def _list_schedule_warnings(
+    destination: Destination, contract: Contract, changes: list[ScheduleChange]
+) -> Iterator[str]:
+    for rejected in list_rejected_on_approval(destination, contract, changes):
+        yield f"{rejected.describe()} {rejected.conflict}"
+    for early_run in list_early_runs(changes):
+        yield early_run.describe()
+    for waiting in list_exports_left_waiting(changes):
+        yield waiting.describe()
 
 
 def _parse_credential(kind: str, parts: object) -> Credential:

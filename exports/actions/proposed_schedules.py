@@ -4,7 +4,7 @@ Until then they are unsaved `Schedule` objects, which the version stores as JSON
 where an erasure reaches them.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from operator import attrgetter
 from typing import Any, Final, NamedTuple
 
@@ -17,7 +17,7 @@ _VALUES: Final = ("name", "cron_line", "time_zone", "window_hours", "waits", "co
 
 
 class ScheduleChange(NamedTuple):
-    """A schedule before and after a proposal. `old` is None for one that is added."""
+    """A schedule before and after an edit or a proposal. `old` is None for one that is added."""
 
     old: Schedule | None
     new: Schedule
@@ -101,6 +101,21 @@ def list_changed(current: Iterable[Schedule], proposed: list[Schedule]) -> list[
     return changes
 
 
+def list_changes_on_approval(version: DestinationContract | None) -> list[ScheduleChange]:
+    """Return what approving a version now would do to its partner's schedules."""
+    proposed = read_proposed(version)
+    if version is None or proposed is None:
+        return []
+    return list_changed(list_portable(version.destination), proposed)
+
+
+def with_changes(current: Iterable[Schedule], changes: Sequence[ScheduleChange]) -> list[Schedule]:
+    """Return the schedules as they would be after `changes`. Nothing is saved."""
+    replaced = {change.old for change in changes}
+    unchanged = [schedule for schedule in current if schedule not in replaced]
+    return unchanged + [change.new for change in changes]
+
+
 def _find_match(schedule: Schedule, candidates: list[Schedule], key: Callable[[Schedule], object]) -> Schedule | None:
     for candidate in candidates:
         if key(candidate) == key(schedule):
@@ -110,10 +125,8 @@ def _find_match(schedule: Schedule, candidates: list[Schedule], key: Callable[[S
 
 def apply_proposed(version: DestinationContract, approved_by: str) -> None:
     """Give the partner the schedules of a version that is being approved. The caller holds the partner's lock."""
-    if (proposed := read_proposed(version)) is None:
-        return
     destination = version.destination
-    for old, new in list_changed(list_portable(destination), proposed):
+    for old, new in list_changes_on_approval(version):
         values = {name: getattr(new, name) for name in (*_VALUES, "selection", "next_run_at")}
         if old is None:
             action = "Created schedule"

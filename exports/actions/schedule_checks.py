@@ -1,20 +1,31 @@
-"""Finds the ways in which a schedule would send a file that its author does not expect.
+"""Finds the ways in which a schedule would not send what its author expects.
 
 The schedule's form, partner files and their approval share these checks.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
-from typing import NamedTuple
+from typing import Final, NamedTuple
 from zoneinfo import ZoneInfo
 
 from django.db.models import Max
 from django.utils import timezone
 
-from exports.actions.proposed_schedules import ScheduleChange
-from exports.models import ExportJob, RunOutcome, Schedule
+from exports.access import TenantScope
+from exports.actions.proposed_schedules import ScheduleChange, with_changes
+from exports.contacts.fields import load_fields
+from exports.contracts.contract import Contract
+from exports.contracts.versions import prefetch_contracts, read_contract
+from exports.files.list_conditions import load_lists
+from exports.files.selections import find_contract_conflict
+from exports.models import Destination, ExportJob, RunOutcome, Schedule
+from exports.queries.mailings import Mailing
 from exports.states import Status
 from exports.support.dates import format_zoned
+
+OVERLAP_HORIZON: Final = timedelta(days=366)
+MAX_OVERLAP_STEPS: Final = 1_000
+"""Enough to reach the horizon if either of two schedules runs at most twice a day."""
 
 
 def find_minute_problem(cron_line: str) -> str:
@@ -28,6 +39,103 @@ def find_minute_problem(cron_line: str) -> str:
     )
 
 
+class RejectedSchedule(NamedTuple):
+    """An enabled schedule whose selection or values do not fit its partner's contract."""
+
+    schedule: Schedule
+    conflict: str
+
+    def describe(self) -> str:
+        return f"Every export of the {_name(self.schedule)} will be rejected."
+
+
+def list_rejected(scope: TenantScope) -> Iterator[RejectedSchedule]:
+    """Check the schedules that start exports. The number of queries does not depend on how many there are."""
+    running = Schedule.objects.filter(
+        next_run_at__isnull=False, destination__is_enabled=True, destination__tenant__is_active=True
+    )
+    visible = scope.narrow(running, "destination__tenant_id")
+    schedules = visible.select_related("destination", "selection").defer("selection__numbers").order_by("next_run_at")
+    prefetch_contracts(schedule.destination.active_contract_id for schedule in schedules)
+    tenant_ids = {schedule.selection.tenant_id for schedule in schedules if schedule.selection}
+    fields = load_fields(tenant_ids)
+    lists = load_lists(tenant_ids)
+
+    for schedule in schedules:
+        contract = read_contract(schedule.destination.active_contract_id)
+        if contract is None:
+            continue  # Its exports wait for a contract.
+        tenant_id = schedule.destination.tenant_id
+        conflict = find_contract_conflict(
+            contract,
+            schedule.selection,
+            schedule.column_values,
+            fields=fields.get(tenant_id),
+            lists=lists.get(tenant_id),
+        )
+        if conflict:
+            yield RejectedSchedule(schedule, conflict)
+
+
+def list_rejected_on_approval(
+    destination: Destination, contract: Contract, changes: Sequence[ScheduleChange]
+) -> Iterator[RejectedSchedule]:
+    """Check a partner's schedules, as they would be after `changes`, against a proposed contract."""
+    for schedule in _list_enabled(destination, changes):
+        if conflict := find_contract_conflict(contract, schedule.selection, schedule.column_values):
+            yield RejectedSchedule(schedule, conflict)
+
+
+class Overlap(NamedTuple):
+    """The first minute in which two schedules would send a partner the same file."""
+
+    schedule: Schedule
+    other: Schedule
+    due_at: datetime
+
+    def describe(self) -> str:
+        return (
+            f"The {_name(self.schedule)} and the {_name(self.other)} would both send the same contacts on "
+            f"{_format_run(self.due_at, self.schedule)}. Change the times of one, or disable it."
+        )
+
+
+def find_overlap(destination: Destination, changes: Sequence[ScheduleChange]) -> Overlap | None:
+    """Compare each changed schedule with the partner's others, as they would be after `changes`."""
+    changed = [change.new for change in changes if change.new.next_run_at]
+    if not changed:
+        return None
+
+    others = _list_enabled(destination, changes)
+    for schedule in changed:
+        others.remove(schedule)
+        for other in others:
+            if schedule.column_values != other.column_values or not have_same_people(destination, schedule, other):
+                continue
+            if due_at := find_shared_run(schedule, other, timezone.now()):
+                return Overlap(schedule, other, due_at)
+    return None
+
+
+def have_same_people(destination: Destination, first: Schedule, second: Schedule) -> bool:
+    return Mailing(destination, first.selection, {}).people_key == Mailing(destination, second.selection, {}).people_key
+
+
+def find_shared_run(first: Schedule, second: Schedule, after: datetime) -> datetime | None:
+    """Return when both schedules are next due. None if that is beyond `OVERLAP_HORIZON` or `MAX_OVERLAP_STEPS`."""
+    horizon = after + OVERLAP_HORIZON
+    due_at = first.get_next_run(after)
+    # Each skips ahead to the other's next run, so the one that runs less often decides the number of steps.
+    for schedule in (second, first) * MAX_OVERLAP_STEPS:
+        if due_at is None or due_at > horizon:
+            break
+        reached_at = schedule.get_next_run(due_at - timedelta(seconds=1))
+        if reached_at == due_at:
+            return due_at
+        due_at = reached_at
+    return None
+
+
 class EarlyRun(NamedTuple):
     """A run that a change brings forward.
 
@@ -39,12 +147,9 @@ class EarlyRun(NamedTuple):
     next_run_at: datetime
 
     def describe(self) -> str:
-        zone = ZoneInfo(self.schedule.time_zone)
-        last = self.last_run_at.astimezone(zone)
-        following = self.next_run_at.astimezone(zone)
         return (
-            f"The {_name(self.schedule)} last ran on {last:%a} {format_zoned(last)}. "
-            f"With this change, the next run would be on {following:%a} {format_zoned(following)}."
+            f"The {_name(self.schedule)} last ran on {_format_run(self.last_run_at, self.schedule)}. "
+            f"With this change, the next run would be on {_format_run(self.next_run_at, self.schedule)}."
         )
 
 
@@ -91,7 +196,7 @@ class WaitingExport(NamedTuple):
     def describe(self) -> str:
         return (
             f"An export of the {_name(self.schedule)} is still waiting to be sent. "
-            "Disabling the schedule does not cancel it."
+            "It keeps the selection that it started with. Disabling the schedule does not cancel it."
         )
 
 
@@ -106,8 +211,13 @@ def list_waiting_exports(schedules: Sequence[Schedule]) -> list[WaitingExport]:
 
 
 def list_exports_left_waiting(changes: Sequence[ScheduleChange]) -> list[WaitingExport]:
-    """Return the waiting exports of the schedules that a proposal disables."""
-    return list_waiting_exports(_list_disabled(changes))
+    """Return the waiting exports of the schedules that a proposal changes or disables."""
+    return list_waiting_exports([change.old for change in changes if change.old])
+
+
+def _list_enabled(destination: Destination, changes: Sequence[ScheduleChange]) -> list[Schedule]:
+    current = destination.schedules.select_related("selection").order_by("next_run_at")
+    return [schedule for schedule in with_changes(current, changes) if schedule.next_run_at]
 
 
 def _list_disabled(changes: Sequence[ScheduleChange]) -> list[Schedule]:
@@ -115,4 +225,9 @@ def _list_disabled(changes: Sequence[ScheduleChange]) -> list[Schedule]:
 
 
 def _name(schedule: Schedule) -> str:
-    return f"schedule “{schedule.name}”" if schedule.name else "schedule"
+    return f"schedule “{schedule.name or schedule}”"
+
+
+def _format_run(due_at: datetime, schedule: Schedule) -> str:
+    local = due_at.astimezone(ZoneInfo(schedule.time_zone))
+    return f"{local:%a} {format_zoned(local)}"

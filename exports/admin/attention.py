@@ -21,6 +21,7 @@ from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.attention_rows import list_export_rows
 from exports.admin.privacy.decisions import list_waiting_requests
 from exports.admin.privacy.notices import list_missing_addresses
+from exports.admin.schedules.notices import list_rejected_schedules
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import find_remedy_link, freeze_links, list_active_holds
@@ -124,6 +125,7 @@ PROVIDERS: Final[list[Provider]] = [
     list_open_rewind,
     list_outages,
     list_stalls,
+    list_rejected_schedules,
     _list_blocked_partners,
     _list_expiring_keys,
     list_expiring_tokens,

@@ -5,7 +5,7 @@ A one-off selection limits a single export to some of the contacts that the part
 
 import json
 import uuid
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple, TypeVar
 from uuid import UUID
@@ -19,9 +19,9 @@ from exports.contacts.normalization import normalize_id
 from exports.contracts.contract import ContentTerms, Contract
 from exports.contracts.versions import read_contract
 from exports.errors import NewerDataError, SelectionError
-from exports.files.conditions import compose_entry, compose_merge_key, compose_preference
+from exports.files.conditions import Fields, compose_entry, compose_merge_key, compose_preference
 from exports.files.source import ContactQuery
-from exports.models import Contact, Selection
+from exports.models import Contact, IdentifierList, Selection
 from exports.models.for_policy import ExportForPolicy
 from exports.stored_formats import SELECTION, has_unknown_option
 
@@ -129,7 +129,35 @@ def load_query(tenant_id: UUID, contract: ContentTerms, selection: Selection | N
     return ContactQuery.load(tenant_id, contract, get_conditions(selection), selection.numbers, get_rule(selection))
 
 
-def check_selection(selection: Selection, contract: Contract | None) -> None:
+def find_contract_conflict(
+    contract: Contract,
+    selection: Selection | None,
+    column_values: Mapping[str, str],
+    *,
+    fields: Fields | None = None,
+    lists: Sequence[IdentifierList] | None = None,
+) -> str:
+    """Return why an export with this selection and these values is rejected under `contract`, or an empty string.
+
+    Given the tenant's `fields` and `lists`, it takes no query.
+    """
+    if conflict := contract.find_value_conflict(column_values):
+        return conflict
+    if selection is not None:
+        try:
+            check_selection(selection, contract, fields=fields, lists=lists)
+        except SelectionError as error:
+            return str(error)
+    return ""
+
+
+def check_selection(
+    selection: Selection,
+    contract: Contract | None,
+    *,
+    fields: Fields | None = None,
+    lists: Sequence[IdentifierList] | None = None,
+) -> None:
     """Raise SelectionError if a one-off selection of contacts cannot be used.
 
     The selection's filter conditions must be valid for the tenant's contact fields. A one-off selection
@@ -139,10 +167,11 @@ def check_selection(selection: Selection, contract: Contract | None) -> None:
         raise SelectionError(SEQUENTIAL, f"Or number its files in the contract: {contract.name_for_selections}")
     if contract is not None and contract.is_sequential:
         raise SelectionError(SEQUENTIAL)
-    fields = get_fields(selection.tenant_id)
+    if fields is None:
+        fields = get_fields(selection.tenant_id)
     # The SQL is composed only for the errors that this raises.
     for condition in get_conditions(selection):
-        compose_entry(condition, fields)
+        compose_entry(condition, fields, lists=lists)
     if rule := get_rule(selection):
         if contract is not None and contract.one_row_per not in {None, rule}:
             raise SelectionError(RULE_IS_FIXED)

@@ -17,8 +17,7 @@ from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import can_sign, find_usable_keys
 from exports.contracts.versions import read_contract
-from exports.errors import SelectionError
-from exports.files.selections import check_selection
+from exports.files.selections import find_contract_conflict
 from exports.queue.replacements import find_replacement_conflict
 
 if TYPE_CHECKING:
@@ -154,13 +153,8 @@ def _find_conflict(export: ExportForPolicy, selection: Selection | None, contrac
     job = export.job
     if contract.connection.kind.traits.needs_user and not _has_recipient(job):
         return NO_RECIPIENT
-    if conflict := contract.find_value_conflict(export.column_values):
+    if conflict := find_contract_conflict(contract, selection, export.column_values):
         return conflict
-    if selection is not None:
-        try:
-            check_selection(selection, contract)
-        except SelectionError as error:
-            return str(error)
     if job.replaces_job_id is not None:
         return find_replacement_conflict(job, contract, overwrites=job.overwrite_agreement_ref is not None)
     return ""

@@ -184,12 +184,15 @@ class _FormError(NamedTuple):
 
 
 @register.inclusion_tag("components/error_summary.html")
-def error_summary(*sources: object, is_draft_saved: bool = False) -> dict[str, Any]:
-    """Render a list of the errors in the given forms and formsets. Field errors link to their fields."""
+def error_summary(*sources: object, heading: str = "") -> dict[str, Any]:
+    """Render a list of the errors in the given forms and formsets. Field errors link to their fields.
+
+    A page that has saved something despite the errors says so in `heading`.
+    """
     errors: list[_FormError] = []
     for source in sources:
         errors.extend(_collect_errors(source))
-    return {"errors": errors, "is_draft_saved": is_draft_saved}
+    return {"errors": errors, "heading": heading}
 
 
 def _collect_errors(source: object) -> Iterator[_FormError]:

@@ -1,10 +1,14 @@
 """Idempotency keys for console forms (invariant I9)."""
 
-from uuid import UUID
+from functools import cached_property
+from urllib.parse import urlencode
+from uuid import UUID, uuid4, uuid5
 
 from django.http import HttpRequest
 
+from exports.access import actor_name
 from exports.admin.base.keyed_hashes import make_keyed_hash
+from exports.queries.exports import as_uuid
 
 REQUEST_NUMBER = "request"
 """The name of the query parameter that holds a console page's request number.
@@ -12,6 +16,32 @@ REQUEST_NUMBER = "request"
 Submissions with the same number count as one request. A different number starts a new request.
 """
 MAX_REQUEST_NUMBER_DIGITS = 3
+FORM_PARAMETER = "form"
+"""The query parameter with a form's request ID. With it, Back and reload return to that form, and not to a new one."""
+
+
+class SingleUseFormMixin:
+    """For a page whose form adds at most one record, even if it is edited and submitted again.
+
+    The form has the action `form_url`, the attribute `data-address`, and the hidden input `request_id`.
+    """
+
+    request: HttpRequest
+
+    @cached_property
+    def request_id(self) -> UUID:
+        sent = self.request.POST.get("request_id") or self.request.GET.get(FORM_PARAMETER, "")
+        return as_uuid(sent) or uuid4()
+
+    @property
+    def new_record_id(self) -> UUID:
+        """The ID of this form's record. A colleague who is sent the page's URL gets a form of their own."""
+        return uuid5(self.request_id, actor_name(self.request.user))
+
+    @property
+    def form_url(self) -> str:
+        query = self.request.GET.dict() | {FORM_PARAMETER: str(self.request_id)}
+        return f"{self.request.path}?{urlencode(query)}"
 
 
 def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:

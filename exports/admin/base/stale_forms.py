@@ -34,11 +34,11 @@ def get_shown_digest(request: HttpRequest, state: object) -> str:
 
     `state` must have the same `repr()` in every process, so it cannot contain a set.
     """
-    return request.POST.get("shown_state") or _digest(state)
+    return request.POST.get("shown_state") or make_digest(state)
 
 
 def is_stale(request: HttpRequest, state: object) -> bool:
-    return get_shown_digest(request, state) != _digest(state)
+    return get_shown_digest(request, state) != make_digest(state)
 
 
 def refuse_stale_form(request: HttpRequest, url: str) -> HttpResponse:
@@ -47,5 +47,5 @@ def refuse_stale_form(request: HttpRequest, url: str) -> HttpResponse:
     return HttpResponseRedirect(url)
 
 
-def _digest(state: object) -> str:
+def make_digest(state: object) -> str:
     return make_keyed_hash(__name__, repr(state)).hex()

@@ -5,7 +5,6 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any, Final, assert_never
-from urllib.parse import urlencode
 
 import psycopg
 from django import forms
@@ -25,6 +24,7 @@ from exports.admin.base import navigation
 from exports.admin.base.access import audit_preview, authorize_preview, may, tenant_scope
 from exports.admin.base.formats import moment_tag
 from exports.admin.base.forms import CHANGE, CONFIRMED, hidden_uuid
+from exports.admin.base.request_ids import SingleUseFormMixin
 from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice
 from exports.admin.contract_text import describe_counts, list_selection_fields
@@ -54,8 +54,6 @@ from exports.states import UNDELIVERED, Status
 MAX_PAGE: Final = 10_000_000
 MAX_START_TIME_AGE: Final = timedelta(minutes=15)
 """A start time may pass while the user reviews the file. An older one is probably a typo."""
-FORM_PARAMETER: Final = "form"
-"""The query parameter with a form's request ID. With it, Back and reload return to that form, and not to a new one."""
 UNCOUNTED: Final = "yes"
 """What the button submits if it names no number of rows. Otherwise, it submits the `audience_key` that was counted."""
 
@@ -123,7 +121,7 @@ def _is_dealt_with(job: ExportJob) -> bool:
     return bool(situation.is_given_up or situation.replacement or situation.is_made_up_for)
 
 
-class StartExportView(SelectionFormView):
+class StartExportView(SingleUseFormMixin, SelectionFormView):
     """The "New export" page. It reviews the file as the user edits the selection, and starts the export."""
 
     parent = navigation.EXPORTS
@@ -148,24 +146,9 @@ class StartExportView(SelectionFormView):
             return None
         return ExportJob.objects.select_related("tenant", "destination").get(id=self.repeated.job_id)
 
-    @cached_property
-    def request_id(self) -> uuid.UUID:
-        sent = self.request.POST.get("request_id") or self.request.GET.get(FORM_PARAMETER, "")
-        return as_uuid(sent) or uuid.uuid4()
-
-    @property
-    def job_id(self) -> uuid.UUID:
-        """The ID of this form's export. A colleague who is sent the page's URL gets a form of their own."""
-        return uuid.uuid5(self.request_id, self.actor)
-
-    @property
-    def form_url(self) -> str:
-        query = self.request.GET.dict() | {FORM_PARAMETER: str(self.request_id)}
-        return f"{self.request.path}?{urlencode(query)}"
-
     def _find_started_export(self) -> ExportJob | None:
         exports = tenant_scope(self.request).narrow(ExportJob.objects.select_related("destination"))
-        return exports.filter(id=self.job_id).first()
+        return exports.filter(id=self.new_record_id).first()
 
     def intercept(self) -> HttpResponse | None:
         job = self._find_started_export()
@@ -319,7 +302,7 @@ class StartExportView(SelectionFormView):
             result = creation.create_export(
                 partner,
                 self.actor,
-                self.job_id,
+                self.new_record_id,
                 selection=form.selection,
                 not_before=form.cleaned_data["not_before"],
                 name=form.cleaned_data["name"],

@@ -29,8 +29,13 @@ from exports.actions.change_contract import (
     propose_contract,
     request_connection_test,
 )
-from exports.actions.proposed_schedules import ScheduleChange, get_meaning, list_changed, list_portable, read_proposed
-from exports.actions.schedule_checks import EarlyRun, list_early_runs, list_exports_left_waiting
+from exports.actions.proposed_schedules import (
+    ScheduleChange,
+    get_meaning,
+    list_changes_on_approval,
+    list_portable,
+)
+from exports.actions.schedule_checks import EarlyRun, find_overlap, list_early_runs, list_exports_left_waiting
 from exports.admin.base import navigation
 from exports.admin.base.access import audit_preview, may, require_permission
 from exports.admin.base.buttons import Button, Style, SubmitButton
@@ -48,12 +53,12 @@ from exports.admin.partners.effect import (
     suggest_opt_out_marks,
 )
 from exports.admin.partners.forms import get_connection_form
-from exports.admin.schedules.notices import offer_cancellation
+from exports.admin.schedules.notices import offer_cancellation, warn_of_rejections
 from exports.choices import Approval, BaselineChoice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.versions import Versions, get_decision, load_versions, read_contract
-from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Schedule, Tenant
+from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Tenant
 from exports.queries.evidence_text import format_actor
 from exports.transports.base import get_transport, get_transport_class
 
@@ -81,6 +86,7 @@ _REFUSALS: Final = {
         "A proposed schedule has the name of one that lists contacts by ID or that an erasure has changed, and both "
         "would send. Decline this version, and apply the file without that schedule. Nothing was changed."
     ),
+    ApprovalResult.SCHEDULES_OVERLAP: "Two schedules would send the same file at once. Nothing was changed.",
     ApprovalResult.BASELINE_NOT_CHOSEN: "Confirm what happens to the partner's list. Nothing was changed.",
 }
 _BASELINE_LABELS: Final = {
@@ -204,11 +210,7 @@ class VersionView(PartnerFormPage):
 
     @cached_property
     def schedule_changes(self) -> list[ScheduleChange]:
-        """What an approval would do to the partner's schedules now."""
-        schedules = read_proposed(self.record)
-        if not self.is_proposed or schedules is None:
-            return []
-        return list_changed(list_portable(self.destination), schedules)
+        return list_changes_on_approval(self.record) if self.is_proposed else []
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | self._get_questions()
@@ -227,13 +229,15 @@ class VersionView(PartnerFormPage):
 
     @cached_property
     def overlap(self) -> str:
-        """Why this version cannot be in force together with another destination's contract, or an empty string."""
+        """How this version overlaps another partner's contract, or its schedules each other, or an empty string."""
         contract = read_contract(self.record.id)
         if contract is None or not (self.is_proposed and self.is_ready):
             return ""
         transport = get_transport(contract, self.destination)
         if overlap := transport.find_overlap(has_access=is_tested(self.record)):
             return overlap.describe(self.destination.tenant_id)
+        if schedules := find_overlap(self.destination, self.schedule_changes):
+            return f"{schedules.describe()} Do that in the partner file, and apply it again."
         return ""
 
     def get_breadcrumbs(self) -> Breadcrumbs:
@@ -269,7 +273,7 @@ class VersionView(PartnerFormPage):
             context["suggestions"] = list_changes(contract, suggested_terms, self.contact_fields)
         # The page keeps reloading during a test, and should not count the contacts each time.
         if self.is_proposed and not self.is_testing:
-            context |= self._describe_proposal(before, contract, read_proposed(version))
+            context |= self._describe_proposal(before, contract)
         return context
 
     def _choose_decision_buttons(self) -> list[Button]:
@@ -299,18 +303,17 @@ class VersionView(PartnerFormPage):
                 return approved
         return None
 
-    def _describe_proposal(
-        self, before: Contract | None, contract: Contract, schedules: Sequence[Schedule] | None
-    ) -> dict[str, Any]:
+    def _describe_proposal(self, before: Contract | None, contract: Contract) -> dict[str, Any]:
         """Return the context that an approver needs: the effect, the risks and what the partner must set up."""
         destination = self.destination
         fields = self.contact_fields
         precision = self._authorize_count(before, contract)
-        effect = describe_effect(destination, before, contract, fields, precision=precision, schedules=schedules)
+        effect = describe_effect(destination, before, contract, fields, precision=precision)
         is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
 
         context: dict[str, Any] = {
             "effect": effect,
+            "rejected_schedules": warn_of_rejections(destination, contract, self.schedule_changes),
             "has_overwrite_risk": has_overwrite_risk(self.record),
             "may_have_overwrite_risk": self.is_ready and is_unverified and destination.traits.has_server,
             "idle_exclusions": list_idle_exclusions(self.request, contract, fields),

@@ -15,6 +15,7 @@ from django.views.decorators.debug import sensitive_post_parameters
 from pydantic import ValidationError
 
 from exports.actions.change_contract import propose_contract
+from exports.actions.proposed_schedules import list_changes_on_approval
 from exports.admin.base.access import authorize_preview
 from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
@@ -32,6 +33,7 @@ from exports.admin.partners.effect import describe_effect, list_idle_exclusions,
 from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStepForm, StepForm, get_connection_form
 from exports.admin.partners.formsets import parse_header_row
 from exports.admin.partners.mailing import describe_suggestion, has_addresses, suggest_mailing
+from exports.admin.schedules.notices import warn_of_rejections
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import ContentTerms, Contract, flatten, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
@@ -165,7 +167,7 @@ class StepView(EditorPage):
         if target in _GOTO_TARGETS:
             return redirect(destination_url(self.destination, target))
         if not is_valid:
-            self.extra_context = {"is_draft_saved": True}
+            self.extra_context = {"error_heading": "Your draft is saved. To continue:"}
             return self.render_form(self.get_form(self.draft.terms, request.POST), form.terms, status=400)
 
         steps = list(STEPS)
@@ -312,7 +314,10 @@ class ReviewStep(EditorPage, PartnerFormPage):
         active = read_contract(self.destination.active_contract_id)
         contract = Contract.from_flat(self.draft.terms)
         precision = CountPrecision.EXACT if self.may_count(contract) else CountPrecision.WITHHELD
+        # A draft keeps the schedules of the proposal that it builds on.
+        schedule_changes = list_changes_on_approval(self.versions.proposed)
         return context | {
+            "rejected_schedules": warn_of_rejections(self.destination, contract, schedule_changes),
             "effect": describe_effect(self.destination, active, contract, self.contact_fields, precision=precision),
             "idle_exclusions": list_idle_exclusions(self.request, contract, self.contact_fields),
             "opt_out_notice": suggest_opt_out_marks(self.request, contract, self.contact_fields),

@@ -29,17 +29,11 @@ from exports.models import Destination, Schedule
 
 
 def describe_effect(
-    destination: Destination,
-    before: Contract | None,
-    after: Contract,
-    fields: Fields,
-    *,
-    precision: CountPrecision,
-    schedules: Iterable[Schedule] | None = None,
+    destination: Destination, before: Contract | None, after: Contract, fields: Fields, *, precision: CountPrecision
 ) -> str:
     """Summarize how a contract change would affect the exported data, based on the current contacts.
 
-    For example: "4 → 59 contacts (55 new). Adds Street, Birthday". `schedules` are those that the version proposes.
+    For example: "4 → 59 contacts (55 new). Adds Street, Birthday".
     """
     parts = []
     if precision is CountPrecision.WITHHELD:
@@ -52,12 +46,6 @@ def describe_effect(
     parts.extend(_describe_field_changes(before, after, fields))
     if after.omit_removals:
         parts.append("The partner is not told about removals")
-
-    if schedules is None:
-        schedules = destination.schedules.all()
-    outdated = [schedule for schedule in schedules if after.find_value_conflict(schedule.column_values)]
-    if outdated:
-        parts.append(f"{counted(len(outdated), 'schedule')} must be edited to match the entered columns")
     return ". ".join(parts)
 
 

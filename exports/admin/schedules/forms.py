@@ -128,15 +128,19 @@ class ScheduleForm(TimesForm, SelectionForm):
     def get_values(self, current: Schedule | None) -> dict[str, Any]:
         """Return the `Schedule` field values from the validated form.
 
-        An enabled schedule keeps its next run time unless the cron expression or time zone has changed.
+        An enabled schedule keeps its next run time unless the cron expression or time zone has changed. A disabled
+        one keeps the values for which the contract has no column at present.
         """
         values = {name: self.cleaned_data[name] for name in ("name", "cron_line", "time_zone", "window_hours", "waits")}
+        values |= {"selection": self.selection, "column_values": self.column_values}
         times = (values["cron_line"], values["time_zone"])
         if not self.cleaned_data["is_on"]:
             values["next_run_at"] = None
+            if current is not None:
+                values["column_values"] = current.column_values | self.column_values
         elif current is None or current.next_run_at is None or (current.cron_line, current.time_zone) != times:
             values["next_run_at"] = find_first_run(*times)
-        return values | {"selection": self.selection, "column_values": self.column_values}
+        return values
 
 
 def get_initial_values(schedule: Schedule) -> dict[str, Any]:

@@ -1,12 +1,59 @@
-"""What a schedule's page and the approval of a contract both say about a schedule."""
+"""What a schedule's page, the approval of a contract and "Needs attention" say about a schedule."""
+
+from collections.abc import Iterator, Sequence
 
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.actions.schedule_checks import WaitingExport
+from exports.access import TenantScope
+from exports.actions.proposed_schedules import ScheduleChange
+from exports.actions.schedule_checks import WaitingExport, list_rejected, list_rejected_on_approval
 from exports.admin.base.access import may
 from exports.admin.base.colleagues import advise
-from exports.admin.base.views import Notice
+from exports.admin.base.views import AttentionItem, Notice
+from exports.contracts.contract import Contract
+from exports.contracts.versions import read_contract
+from exports.files.selections import find_contract_conflict
+from exports.models import Destination, Schedule
+
+
+def schedule_url(schedule: Schedule) -> str:
+    return reverse("admin:exports_schedule_change", args=[schedule.id])
+
+
+def describe_conflict(request: HttpRequest, schedule: Schedule) -> Notice | None:
+    """Say why a schedule does not fit its partner's contract, if it does not."""
+    contract = read_contract(schedule.destination.active_contract_id)
+    conflict = contract and find_contract_conflict(contract, schedule.selection, schedule.column_values)
+    if not conflict:
+        return None
+    if schedule.next_run_at is None:
+        return Notice("grey", "As it is, this schedule's exports would be rejected.", (conflict,))
+    return Notice("red", "This schedule's exports are rejected.", (conflict, _advise_mending(request, schedule)))
+
+
+def list_rejected_schedules(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
+    if not may(request, "view_exportjob"):
+        return
+    for rejected in list_rejected(scope):
+        schedule = rejected.schedule
+        summary = f"{rejected.describe()} {_advise_mending(request, schedule)}"
+        url = schedule_url(schedule) if may(request, "view_schedule") else ""
+        yield AttentionItem("red", "Schedule", schedule.destination.name, summary, None, "Open schedule", url)
+
+
+def _advise_mending(request: HttpRequest, schedule: Schedule) -> str:
+    step = "correct and save the schedule, or disable it"
+    return advise(request, schedule.destination.tenant_id, "change_schedule", step)
+
+
+def warn_of_rejections(destination: Destination, contract: Contract, changes: Sequence[ScheduleChange]) -> list[Notice]:
+    """Name the schedules that a proposal would stop. That blocks no approval: a new column has no input until then."""
+    advice = "If this version is approved, that schedule must be corrected or disabled."
+    return [
+        Notice("amber", rejected.describe(), (rejected.conflict, advice))
+        for rejected in list_rejected_on_approval(destination, contract, changes)
+    ]
 
 
 def offer_cancellation(request: HttpRequest, waiting: WaitingExport) -> Notice:

@@ -7,25 +7,32 @@ from zoneinfo import ZoneInfo
 from django.contrib import admin, messages
 from django.core.exceptions import ValidationError
 from django.db import transaction
-from django.db.models import OuterRef, QuerySet, Subquery
+from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.forms import BaseForm
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
 
-from exports.actions.schedule_checks import EarlyRun, find_early_run, list_waiting_exports
+from exports.actions.proposed_schedules import ScheduleChange
+from exports.actions.schedule_checks import (
+    EarlyRun,
+    find_early_run,
+    find_overlap,
+    have_same_people,
+    list_waiting_exports,
+)
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
-from exports.admin.base.colleagues import advise
 from exports.admin.base.lists import ConsoleAdmin
-from exports.admin.base.navigation import MenuEntry
-from exports.admin.base.stale_forms import StaleGuard
+from exports.admin.base.request_ids import SingleUseFormMixin
+from exports.admin.base.stale_forms import StaleGuard, make_digest
 from exports.admin.base.views import Notice, RecordType
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
-from exports.admin.schedules.notices import offer_cancellation
+from exports.admin.schedules.notices import describe_conflict, offer_cancellation, schedule_url
 from exports.admin.selections import SelectionFormView, describe_selection, get_audience
-from exports.contracts.versions import read_contract
+from exports.admin.status_text import BADGES
 from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
 from exports.queries.keyset import Keyset
@@ -45,31 +52,21 @@ def _get_content(selection: Selection | None) -> object:
     return selection.rules, selection.numbers
 
 
-def _refuse_duplicate(schedule: Schedule) -> None:
-    """Raise ValidationError if another schedule sends the same file at the same times."""
-    if schedule.next_run_at is None:
-        return
-    similar = schedule.destination.schedules.filter(
-        next_run_at__isnull=False,
-        cron_line=schedule.cron_line,
-        time_zone=schedule.time_zone,
-        column_values=schedule.column_values,
-    )
-    for other in similar.exclude(id=schedule.id).select_related("selection"):
-        if _get_content(other.selection) == _get_content(schedule.selection):
-            url = reverse("admin:exports_schedule_change", args=[other.id])
-            text = 'A schedule already sends these contacts to {} at these times. <a href="{}">Open that schedule</a>.'
-            raise ValidationError(format_html(text, schedule.destination, url))
+def _refuse_overlap(saved: Schedule) -> None:
+    if overlap := find_overlap(saved.destination, [ScheduleChange(saved, saved)]):
+        text = '{} <a href="{}">Open the other schedule</a>.'
+        raise ValidationError(format_html(text, overlap.describe(), schedule_url(overlap.other)))
 
 
-class AddScheduleView(SelectionFormView):
-    parent: ClassVar[MenuEntry | RecordType[Any]] = navigation.SCHEDULES
-    permission = "add_schedule"
-    stale_guard = StaleGuard.NONE
+def _label_run(outcome: str, export_status: str | None) -> str:
+    """Return the status of a run's export. Without one, which retention may have deleted, return its own outcome."""
+    return BADGES[export_status].label if export_status else RunOutcome(outcome).label
+
+
+class ScheduleFormView(SelectionFormView):
     template_name = "admin/exports/schedule.html"
     form_class = ScheduleForm
-    title = "Add a schedule"
-    audit_action = "Created schedule"
+    audit_action: ClassVar[str]
 
     def act(self, form: ScheduleForm) -> HttpResponse:
         early_run = self.find_early_run(form)
@@ -80,31 +77,62 @@ class AddScheduleView(SelectionFormView):
         with transaction.atomic():
             # The second of two simultaneous submissions waits here, and then sees the first one's schedule.
             Destination.objects.select_for_update(no_key=True).get(id=form.cleaned_data["destination"].id)
+            if refusal := self.intercept():
+                return refusal
             if form.selection is not None:
                 save_selection(form.selection)
             schedule = self.save(form)
-            _refuse_duplicate(schedule)
-            state = "Enabled" if schedule.next_run_at else "Disabled"
-            contacts = "Selected" if form.selection else "All"
-            detail = f"{state}. {schedule}. {contacts} contacts to {schedule.destination}."
-            audit(self.request, self.audit_action, schedule, detail, tenant_id=schedule.destination.tenant_id)
+            _refuse_overlap(schedule)
+            self.audit(schedule)
         messages.success(self.request, "Saved the schedule.")
-        return redirect("admin:exports_schedule_change", schedule.id)
+        return redirect(schedule_url(schedule))
+
+    def audit(self, schedule: Schedule) -> None:
+        state = "Enabled" if schedule.next_run_at else "Disabled"
+        contacts = "Selected" if schedule.selection_id else "All"
+        detail = f"{state}. {schedule}. {contacts} contacts to {schedule.destination}."
+        audit(self.request, self.audit_action, schedule, detail, tenant_id=schedule.destination.tenant_id)
+
+    def intercept(self) -> HttpResponse | None:
+        raise NotImplementedError
+
+    def find_early_run(self, form: ScheduleForm) -> EarlyRun | None:
+        raise NotImplementedError
+
+    def save(self, form: ScheduleForm) -> Schedule:
+        raise NotImplementedError
+
+
+class AddScheduleView(SingleUseFormMixin, ScheduleFormView):
+    parent = navigation.SCHEDULES
+    permission = "add_schedule"
+    stale_guard = StaleGuard.CUSTOM  # See `intercept()`.
+    title = "Add a schedule"
+    audit_action = "Created schedule"
+
+    def intercept(self) -> HttpResponse | None:
+        added = Schedule.objects.filter(id=self.new_record_id).first()
+        if added is None:
+            return None
+        sentence = "You have already used this form. It adds no second schedule, and does not change the first."
+        links = (("Open the schedule to change it", schedule_url(added)), ("Add another schedule", self.request.path))
+        return self.render_notice(Notice("amber", sentence, links=links))
 
     def find_early_run(self, form: ScheduleForm) -> EarlyRun | None:
         """Compare it with the disabled schedules of the same contacts, whose place it may take."""
+        partner = form.cleaned_data["destination"]
         new = Schedule(**form.get_values(None))
-        disabled = form.cleaned_data["destination"].schedules.filter(next_run_at=None).select_related("selection")
-        for old in disabled:
-            if _get_content(old.selection) == _get_content(form.selection) and (early_run := find_early_run(old, new)):
+        for old in partner.schedules.filter(next_run_at=None).select_related("selection"):
+            if have_same_people(partner, old, new) and (early_run := find_early_run(old, new)):
                 return early_run
         return None
 
     def save(self, form: ScheduleForm) -> Schedule:
-        return Schedule.objects.create(destination=form.cleaned_data["destination"], **form.get_values(None))
+        partner = form.cleaned_data["destination"]
+        return Schedule.objects.create(id=self.new_record_id, destination=partner, **form.get_values(None))
 
 
-class ScheduleView(AddScheduleView):
+class ScheduleView(ScheduleFormView):
     """Shows a schedule. Users with the change permission can edit it."""
 
     parent = SCHEDULE
@@ -146,30 +174,38 @@ class ScheduleView(AddScheduleView):
         upcoming = []
         if first := schedule.next_run_at:
             upcoming = [first, *islice(schedule.due_times(first), MAX_UPCOMING_RUNS - 1)]
-        else:
-            waiting_exports = list_waiting_exports([schedule])
-            kwargs["waiting_notices"] = [offer_cancellation(self.request, waiting) for waiting in waiting_exports]
 
-        runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
-        contract = read_contract(schedule.destination.active_contract_id)
-        if contract and (conflict := contract.find_value_conflict(schedule.column_values)):
-            advice = advise(self.request, schedule.destination.tenant_id, "change_schedule", "save it again")
-            kwargs["conflict"] = Notice("red", f"This schedule's exports are rejected. {advice}", (conflict,))
+        runs = schedule.runs.annotate(export_status=F("job__status")).order_by("-due_at")[:MAX_RECENT_RUNS]
         return super().get_context_data(
             schedule=schedule,
+            conflict=describe_conflict(self.request, schedule),
+            waiting_notices=[offer_cancellation(self.request, waiting) for waiting in list_waiting_exports([schedule])],
             narrowed_by=describe_selection(schedule.selection) if schedule.selection else [],
             upcoming=upcoming,
-            runs=[(run, RunOutcome(run.outcome).label) for run in runs],
+            runs=[(run, _label_run(run.outcome, run.export_status)) for run in runs],
             history=AuditEntry.objects.about(schedule),
             **kwargs,
         )
 
-    def act(self, form: ScheduleForm) -> HttpResponse:
-        if self.record.destination.archived_at:
+    def intercept(self) -> HttpResponse | None:
+        if self.request.method == "POST" and self.record.destination.archived_at:
             messages.warning(self.request, "The partner is archived, so its schedules cannot be changed.")
-            return redirect("admin:exports_schedule_change", self.record.id)
+            return redirect(schedule_url(self.record))
+        return None
 
-        return super().act(form)
+    def form_invalid(self, form: BaseForm) -> HttpResponse:
+        """Apply a cleared "Enabled" despite the errors, so that a schedule can be stopped without mending it."""
+        schedule: Schedule = self.record
+        if form.cleaned_data["is_on"] or schedule.next_run_at is None:
+            return super().form_invalid(form)
+
+        with transaction.atomic():
+            schedule.next_run_at = None
+            schedule.save(update_fields=["next_run_at"])
+            self.audit(schedule)
+        heading = "The schedule is disabled, and nothing else was saved. To save the rest too, correct this:"
+        # The form's own change must not make it stale.
+        return self.render(form=form, error_heading=heading, shown_state=make_digest(self.read_state()))
 
     def find_early_run(self, form: ScheduleForm) -> EarlyRun | None:
         return find_early_run(self.record, Schedule(**form.get_values(self.record)))
@@ -192,9 +228,10 @@ class ScheduleAdmin(ConsoleAdmin):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Schedule]:
         runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
-        latest = Subquery(runs.values("outcome")[:1])
-        schedules: QuerySet[Schedule] = super().get_queryset(request).annotate(last_outcome=latest)
-        return schedules
+        schedules: QuerySet[Schedule] = super().get_queryset(request)
+        return schedules.annotate(
+            last_outcome=Subquery(runs.values("outcome")[:1]), last_status=Subquery(runs.values("job__status")[:1])
+        )
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
         if not AddScheduleView.is_allowed(request):
@@ -230,4 +267,4 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description="last run")
     def last_run(self, schedule: Any) -> str:
-        return RunOutcome(schedule.last_outcome).label if schedule.last_outcome else "—"
+        return _label_run(schedule.last_outcome, schedule.last_status) if schedule.last_outcome else "—"
