@@ -122,7 +122,8 @@ def build(
         stop: A signal that stops the build within 100 ms, even if the query is waiting for a lock.
         contract_id: The ID of the contract version. If given, the SQL for a full file is cached,
             unless the export has a selection of its own, merges contacts or uses a list.
-        day: The date for header and trailer records. Defaults to today in the contract's time zone.
+        day: The date for anniversaries, and for header and trailer records. Defaults to today in the contract's
+            time zone.
         progress: A function that is called after each block is written. It receives the row count
             and the byte count so far.
 
@@ -144,14 +145,14 @@ def build(
             settings["enable_sort"] = "off"
 
         if contract.only_changes:
-            query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
+            query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per, day=day)
             statements = _compose_delta_build(query, job_id, attempt_id)
         elif contract_id is None or conditions or numbers is not None or is_merged or uses_lists:
-            query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
+            query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per, day=day)
             statements = _compose_full_build(_compose_full_queries(query), settings, attempt_id)
         else:
             labels = tuple(execute(_LABELS, {"tenant_id": tenant_id})) if contract.filters else ()
-            queries = _get_cached_queries(tenant_id, contract, contract_id, today, labels)
+            queries = _get_cached_queries(tenant_id, contract, day, contract_id, today, labels)
             statements = _compose_full_build(queries, settings, attempt_id)
 
         copy.check_stop()
@@ -199,7 +200,7 @@ class _HashedFile:
 
 @lru_cache(maxsize=1_024)
 def _get_cached_queries(
-    tenant_id: UUID, contract: ContentTerms, _contract_id: UUID, _today: date, _labels: Hashable
+    tenant_id: UUID, contract: ContentTerms, day: date | None, _contract_id: UUID, _today: date, _labels: Hashable
 ) -> sql.SQL:
     """Return the cached result of `_compose_full_queries()` for a contract version.
 
@@ -210,7 +211,7 @@ def _get_cached_queries(
     `_contract_id` distinguishes versions with identical terms. After a database restore, such versions may need
     different SQL, because a recreated contact field can have a different position.
     """
-    return sql.SQL(_compose_full_queries(ContactQuery.load(tenant_id, contract)).as_string())
+    return sql.SQL(_compose_full_queries(ContactQuery.load(tenant_id, contract, day=day)).as_string())
 
 
 def _compose_full_queries(query: ContactQuery) -> sql.Composed:

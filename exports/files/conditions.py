@@ -16,6 +16,7 @@ from psycopg import sql
 from exports.choices import FieldRole, FieldType, Operator
 from exports.contacts.conditions import (
     ADDRESS_RULES,
+    ANNIVERSARIES,
     HOUSEHOLD,
     LIST_FIELDS,
     OPERATOR_LABELS,
@@ -84,6 +85,7 @@ def compose_entry(
     fields: Fields,
     time_zone: str = "UTC",
     *,
+    anniversary_day: date | None = None,
     or_invalid: bool = False,
     lists: Sequence[IdentifierList] | None = None,
 ) -> sql.Composed:
@@ -92,6 +94,8 @@ def compose_entry(
     Args:
         entry: Its values are normalized like imported values.
         time_zone: Determines the current date for comparisons that count days.
+        anniversary_day: The day from which anniversaries count, if not today. The other comparisons always count from
+            today, because they can express a consent that expires.
         or_invalid: Whether invalid values match too.
         lists: The tenant's lists, if they are already loaded.
 
@@ -104,13 +108,15 @@ def compose_entry(
             target = get_list(condition, fields, lists)
             predicates.append(compose_list_condition(condition, target, fields, or_invalid=or_invalid))
         else:
-            predicates.append(_compose_comparison(condition, fields, time_zone))
+            predicates.append(_compose_comparison(condition, fields, time_zone, anniversary_day))
             if or_invalid:
                 predicates.append(is_invalid_sql(fields[condition.field]))
     return sql.SQL("({})").format(sql.SQL(" OR ").join(predicates))
 
 
-def _compose_comparison(condition: Condition, fields: Fields, time_zone: str) -> sql.Composed:
+def _compose_comparison(
+    condition: Condition, fields: Fields, time_zone: str, anniversary_day: date | None
+) -> sql.Composed:
     field = get_field(condition.field, fields)
     if condition.operator not in TYPES[field.type].operators:
         allowed = ", ".join(TYPES[field.type].operators).replace("_", " ")
@@ -118,18 +124,20 @@ def _compose_comparison(condition: Condition, fields: Fields, time_zone: str) ->
             f"{field.label} has the type {field.type}.", f"Choose one of these comparisons: {allowed}."
         )
 
-    today = datetime.now(ZoneInfo(time_zone)).date()
+    is_anniversary = condition.operator in ANNIVERSARIES
+    start = datetime.now(ZoneInfo(time_zone)).date()
+    if is_anniversary and anniversary_day:
+        start = anniversary_day
     operands: list[str] = []
     for text in condition.values:
-        operands += list_operands(text, condition.operator, field, today)
+        operands += list_operands(text, condition.operator, field, start)
 
     template = _TEMPLATES[condition.operator]
-    start = today
-    if template is _ANNIVERSARY:
+    if is_anniversary:
         if operands:  # "Within n days", whose operand is the last of those days.
             end = date.fromisoformat(operands[0])
         else:
-            start, end = _get_month(condition.operator, today)
+            start, end = _get_month(condition.operator, start)
         operands = _list_anniversaries(start, end)
     if condition.include_empty:
         template += " OR {original} IS NULL"

@@ -38,7 +38,7 @@ RETURNING id
 
 
 def find_file_time(job: ExportJob, contract: Contract, loaded: ExportForPolicy | None = None) -> datetime:
-    """Return the time to use for the date placeholders in an export's file name.
+    """Return the time of an export's file. It dates the file's name, and anniversaries count from its day.
 
     A scheduled export uses the time when it was due, and a delayed export uses its planned start time. Any
     other export uses its creation time. A replacement export uses the time of the original export.

@@ -84,6 +84,11 @@ _NO_DEFAULT_COUNTRY: Final = (
     "The numbers have no country code, and their contacts have no country. "
     "A contact manager can import them again, with their “Default country” in the mapping."
 )
+_NO_ANNIVERSARY: Final = (
+    "If nobody has an anniversary this time, cancel the export: it will not take a later day's people, and it blocks "
+    "any later runs of its schedule. To need nobody on such days, turn on “Send empty files”, which covers the whole "
+    "contract. If the anniversary is a condition of the contract, also turn off “Hold on a large change in size”."
+)
 
 
 class Finding(BaseModel):
@@ -97,6 +102,8 @@ class Finding(BaseModel):
     field: str = ""
     lacks_default_country: bool = False
     """For `INVALID_VALUES`, whether that is the main cause."""
+    counts_anniversaries: bool = False
+    """For `NO_CONTACTS`, whether the export selects by anniversary, so that an empty file can be right."""
 
     def covers(self, other: Self) -> bool:
         """Return whether accepting this safety finding also counts as accepting `other`.
@@ -127,7 +134,11 @@ class Finding(BaseModel):
     def describe(self) -> str:
         imported = f"the list “{self.field}”" if self.field else "the contacts"
         description = _DESCRIPTIONS[self.check].format(**self.model_dump(), imported=imported)
-        return f"{description} {_NO_DEFAULT_COUNTRY}" if self.lacks_default_country else description
+        if self.lacks_default_country:
+            return f"{description} {_NO_DEFAULT_COUNTRY}"
+        if self.counts_anniversaries:
+            return f"{description} {_NO_ANNIVERSARY}"
+        return description
 
 
 def run_checks(

@@ -7,6 +7,7 @@ import json
 import uuid
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
+from datetime import date
 from typing import Final, NamedTuple, TypeVar
 from uuid import UUID
 
@@ -123,10 +124,14 @@ def _parse(adapter: TypeAdapter[_Parsed], stored: object) -> _Parsed:
         raise SelectionError(ERASED, "Choose the contacts again.") from None
 
 
-def load_query(tenant_id: UUID, contract: ContentTerms, selection: Selection | None) -> ContactQuery:
+def load_query(
+    tenant_id: UUID, contract: ContentTerms, selection: Selection | None, *, day: date | None = None
+) -> ContactQuery:
     if selection is None:
-        return ContactQuery.load(tenant_id, contract)
-    return ContactQuery.load(tenant_id, contract, get_conditions(selection), selection.numbers, get_rule(selection))
+        return ContactQuery.load(tenant_id, contract, day=day)
+    return ContactQuery.load(
+        tenant_id, contract, get_conditions(selection), selection.numbers, get_rule(selection), day=day
+    )
 
 
 def find_contract_conflict(

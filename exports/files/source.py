@@ -7,6 +7,7 @@ because PostgreSQL's COPY command does not accept parameters.
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import date
 from functools import cached_property
 from typing import Any, Final, NamedTuple, Self
 from uuid import UUID
@@ -125,6 +126,7 @@ class ContactQuery:
             means no restriction. An empty list selects no contacts.
         one_row_per: The export's rule, which applies only if the contract has none.
         lists: The tenant's lists, if they are already loaded.
+        day: The day of the file, from which anniversaries count; see `find_file_time()`. None means today.
     """
 
     tenant_id: UUID
@@ -134,6 +136,7 @@ class ContactQuery:
     numbers: Sequence[int] | None = None
     one_row_per: OneRowPer | None = None
     lists: Sequence[IdentifierList] | None = None
+    day: date | None = None
 
     @classmethod
     def load(
@@ -143,8 +146,10 @@ class ContactQuery:
         conditions: Sequence[FilterEntry] = (),
         numbers: Sequence[int] | None = None,
         one_row_per: OneRowPer | None = None,
+        *,
+        day: date | None = None,
     ) -> Self:
-        return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers, one_row_per)
+        return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers, one_row_per, day=day)
 
     @property
     def rule(self) -> OneRowPer | None:
@@ -167,8 +172,7 @@ class ContactQuery:
         for index, entry in enumerate(entries):
             is_from_contract = index < len(self.contract.filters)
             kind = StepKind.CONTRACT_CONDITION if is_from_contract else StepKind.EXPORT_CONDITION
-            passes = compose_entry(entry, self.fields, self.contract.time_zone, lists=self.lists)
-            steps.append(QueryStep(kind, labels[index], passes, entry))
+            steps.append(QueryStep(kind, labels[index], self._compose_entry(entry), entry))
 
         if self.numbers is not None:
             is_listed = sql.SQL("contact.id = ANY ({}::bigint[])").format(list(self.numbers))
@@ -360,6 +364,12 @@ class ContactQuery:
             return []
         return [self.select(sql.SQL("jsonb_build_object('cut', {}) AS statistics").format(counts))]
 
+    def _compose_entry(self, entry: FilterEntry, *, or_invalid: bool = False) -> sql.Composed:
+        # A file of changes brings the partner's list up to date, whenever it was due.
+        day = None if self.contract.only_changes else self.day
+        zone = self.contract.time_zone
+        return compose_entry(entry, self.fields, zone, anniversary_day=day, or_invalid=or_invalid, lists=self.lists)
+
     def _is_live(self) -> sql.Composed:
         return sql.SQL("contact.tenant_id = {} AND contact.external_id IS NOT NULL").format(self.tenant_id)
 
@@ -397,7 +407,7 @@ class ContactQuery:
         lenient: list[sql.Composable] = []
         for step in self.steps:
             if step.entry:
-                lenient.append(compose_entry(step.entry, self.fields, self.contract.time_zone, or_invalid=True))
+                lenient.append(self._compose_entry(step.entry, or_invalid=True))
             elif step.predicate:
                 lenient.append(step.predicate)
         return sql.SQL("(({}) AND {} AND ({}) IS NOT TRUE)").format(

@@ -20,7 +20,8 @@ from uuid import UUID
 from django.db.models import Exists, OuterRef
 from django.utils import timezone
 
-from exports.contacts.conditions import ANNIVERSARY_MONTHS, WITH_DAYS, read_stored, walk
+from exports.choices import Operator
+from exports.contacts.conditions import ANNIVERSARIES, ANNIVERSARY_MONTHS, WITH_DAYS, read_stored, walk
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import CleanedUp, encode
 from exports.models import CreationRequest, Destination, ExportAttemptEvent, ExportJob, Selection
@@ -87,10 +88,18 @@ class Mailing:
     @property
     def depends_on_the_date(self) -> bool:
         """Whether a condition such as "joined in the last 7 days" selects other people each day."""
+        return self._uses_any(*WITH_DAYS, *ANNIVERSARY_MONTHS)
+
+    @property
+    def counts_anniversaries(self) -> bool:
+        """Whether the day of its file decides who is in it; see `ContactQuery.day`."""
+        return self._uses_any(*ANNIVERSARIES) and not self.is_delta
+
+    def _uses_any(self, *operators: Operator) -> bool:
         entries = read_stored(self.selection.conditions) if self.selection else []
         if contract := read_contract(self.destination.active_contract_id):
             entries.extend(contract.filters)
-        return any(condition.operator in (*WITH_DAYS, *ANNIVERSARY_MONTHS) for condition in walk(entries))
+        return any(condition.operator in operators for condition in walk(entries))
 
 
 def _ignore_case_and_order(value: Any) -> Hashable:

@@ -17,6 +17,7 @@ from exports.files.national_phones import lacks_default_country
 from exports.files.safety import Check, Finding, MeasuredStep, check_step, measure_steps, run_checks
 from exports.files.selections import get_conditions
 from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus, Selection
+from exports.queries.mailings import load_mailing
 from exports.sql import execute
 
 MAX_EARLIER_FILES: Final = 30
@@ -95,13 +96,15 @@ def find_unaccepted_findings(
     for finding in findings:
         is_accepted = any(earlier.covers(finding) for earlier in accepted)
         if not is_accepted:
-            unaccepted.append(_add_cause(finding, job.tenant_id))
+            unaccepted.append(_add_cause(finding, job))
     return unaccepted
 
 
-def _add_cause(finding: Finding, tenant_id: UUID) -> Finding:
-    if finding.check is Check.INVALID_VALUES and lacks_default_country(tenant_id, finding.field):
+def _add_cause(finding: Finding, job: ExportJob) -> Finding:
+    if finding.check is Check.INVALID_VALUES and lacks_default_country(job.tenant_id, finding.field):
         return finding.model_copy(update={"lacks_default_country": True})
+    if finding.check is Check.NO_CONTACTS and load_mailing(job.id).counts_anniversaries:
+        return finding.model_copy(update={"counts_anniversaries": True})
     return finding
 
 

@@ -22,6 +22,7 @@ from exports.contracts.versions import read_contract
 from exports.database.sessions import waiting_longer
 from exports.errors import SelectionError
 from exports.files import builder, deltas
+from exports.files.names import find_file_time
 from exports.files.review import count_file
 from exports.files.safety import Finding
 from exports.files.selections import load_query
@@ -113,7 +114,8 @@ def _find_current_findings(export: ExportForPolicy) -> list[Finding] | None:
         return None
     job = export.job
     selection = Selection.objects.get(id=export.selection_id) if export.selection_id else None
-    query = load_query(job.tenant_id, contract.with_values(export.column_values), selection)
+    day = find_file_time(job, contract, export).date()
+    query = load_query(job.tenant_id, contract.with_values(export.column_values), selection, day=day)
     with transaction.atomic():
         for name, value in _SETTINGS.items():
             execute("SELECT set_config(%(name)s, %(value)s, true)", {"name": name, "value": value})

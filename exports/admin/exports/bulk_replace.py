@@ -73,6 +73,10 @@ class ReplacementPlan:
     def offered(self) -> list[Situation]:
         return [row.situation for rows in (self.unsent, *self.risky.values()) for row in rows]
 
+    @property
+    def counts_anniversaries(self) -> bool:
+        return any(situation.mailing.counts_anniversaries for situation in self.offered)
+
     def read_state(self) -> object:
         """Return what the button's count and the ticks rely on. See `exports.admin.base.stale_forms`."""
         state = []
@@ -112,7 +116,7 @@ def plan_replacements(selected: Sequence[NextSteps]) -> ReplacementPlan:
         mailing = situation.mailing
         omission = _find_omission(steps)
         if omission is None and mailing.key in offered_mailings:
-            omission = Omission(bulk_action.SAME_MAILING, "Same mailing as an export above, so one file is enough")
+            omission = _omit_as_covered(situation, "Same mailing as an export above, so one file is enough")
         if omission:
             plan.left_out.append(ExportRow(situation, omission.note))
             plan.outcomes[situation.job.id] = omission.outcome
@@ -184,10 +188,17 @@ def _find_better_step(situation: Situation) -> Omission:
     elif situation.unknown_export:
         return Omission(bulk_action.SAME_MAILING, "Another export of this mailing may have arrived")
     elif situation.is_made_up_for:
-        return Omission(bulk_action.SAME_MAILING, "Another export of this mailing has taken its place")
+        return _omit_as_covered(situation, "Another export of this mailing has taken its place")
     whom = find_contact(situation.job) or name_holder(situation.job)
     note = f"It may have arrived. First ask {whom}."
     return Omission(bulk_action.MAY_HAVE_ARRIVED, _add_cancellation(note, situation))
+
+
+def _omit_as_covered(situation: Situation, note: str) -> Omission:
+    """Leave out an export for another of the same mailing. `note` says so, unless their people can differ."""
+    if situation.mailing.counts_anniversaries:
+        note = "Another export has the same selection. If this one is for other anniversaries, replace it on its page."
+    return Omission(bulk_action.SAME_MAILING, note)
 
 
 def _add_cancellation(note: str, situation: Situation) -> str:

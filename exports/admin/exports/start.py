@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any, Final, assert_never
+from zoneinfo import ZoneInfo
 
 import psycopg
 from django import forms
@@ -37,6 +38,7 @@ from exports.admin.same_mailing import build_warning, list_exports, read_check
 from exports.admin.selections import SelectionForm, SelectionFormView, get_audience
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.choices import HoldCause
+from exports.contracts.contract import Contract
 from exports.contracts.selection import TooLong
 from exports.errors import SelectionError
 from exports.files.names import predict_name
@@ -47,7 +49,7 @@ from exports.files.source import ContactQuery
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
 from exports.queries.holds import find_hold
-from exports.queries.mailings import Mailing, find_repeats
+from exports.queries.mailings import DROPPED, Mailing, find_repeats
 from exports.queries.rewinds import find_recent_gaps
 from exports.states import UNDELIVERED, Status
 
@@ -66,7 +68,7 @@ class StartForm(SelectionForm):
         label="Start time",
         required=False,
         validators=[creation.validate_start_time],
-        widget=forms.DateTimeInput({"type": "datetime-local"}),
+        widget=forms.DateTimeInput({"type": "datetime-local"}, format="%Y-%m-%dT%H:%M:%S"),
     )
 
     def __init__(self, *, last_values: Mapping[str, str], may_download: bool, **kwargs: Any) -> None:
@@ -99,6 +101,16 @@ class StartForm(SelectionForm):
             return str(self.cleaned_data["destination"].id)
         return f"{self.cleaned_data['destination'].id} {self.selection.id}"
 
+    @property
+    def start(self) -> datetime:
+        """After validation, when the export would start."""
+        return self.cleaned_data.get("not_before") or timezone.now()
+
+    def load_query(self, partner: Destination, contract: Contract) -> ContactQuery:
+        """After validation, return the query of the export's file."""
+        day = self.start.astimezone(ZoneInfo(contract.time_zone)).date()
+        return load_query(partner.tenant_id, contract.with_values(self.column_values), self.selection, day=day)
+
     def get_displayed_data(self) -> dict[str, Any]:
         """Return the data that the form would submit as it is displayed."""
         own = {field.html_name: field.value() for field in self if field.value() is not None}
@@ -110,8 +122,7 @@ def _count_rows(form: StartForm, partner: Destination) -> int | None:
     if form.contract is None:
         return None
     try:
-        query = load_query(partner.tenant_id, form.contract.with_values(form.column_values), form.selection)
-        return count_file(query, partner.id).rows
+        return count_file(form.load_query(partner, form.contract), partner.id).rows
     except (SelectionError, DatabaseError, psycopg.Error):
         return None
 
@@ -173,6 +184,10 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
         if self.repeated:
             initial["name"] = self.repeated.name
             initial["audience"] = get_audience(self.repeated.selection)
+            planned_at = self.repeated.not_before
+            was_cancelled = self.repeated_job is not None and self.repeated_job.status in DROPPED
+            if was_cancelled and planned_at and planned_at > timezone.now():
+                initial["not_before"] = planned_at
         return initial
 
     def get_previous_selection(self) -> Selection | None:
@@ -234,11 +249,10 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
             return {"problems": problems}
         if form.contract is None:
             return {}
-        contract = form.contract.with_values(form.column_values)
-        start = form.cleaned_data.get("not_before") or timezone.now()
-        file_name = predict_name(partner.id, contract, start, form.cleaned_data.get("name", ""))
+        contract = form.contract
+        file_name = predict_name(partner.id, contract, form.start, form.cleaned_data.get("name", ""))
         try:
-            query = load_query(partner.tenant_id, contract, form.selection)
+            query = form.load_query(partner, contract)
             if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
                 return self._build_count_context(form, query, partner, file_name)
             review = review_file(query, partner.id, self._get_page())
@@ -259,7 +273,7 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
         self, form: StartForm, query: ContactQuery, partner: Destination, file_name: str
     ) -> dict[str, Any]:
         """Return what a user who may not view contacts gets to see. See "match counts" in docs/security.md."""
-        approved = ContactQuery(query.tenant_id, query.contract, query.fields)
+        approved = ContactQuery(query.tenant_id, query.contract, query.fields, day=query.day)
         counts = count_file(approved, partner.id)
         preview = preview_file(approved, show_contacts=False, file_name=file_name, counts=counts)
         if query.is_narrowed:
