@@ -42,13 +42,13 @@ def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
 def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
     """Record a user's decision not to send an export or a scheduled run.
 
-    Request the export's cancellation, or record the run as missed. This function is idempotent.
+    Request the export's cancellation, or record the run as dropped. This function is idempotent.
 
     Raises:
         ReviewError: The export's cancellation was not recorded.
     """
     if item.schedule is not None:
-        _record_missed_run(item.schedule, item, RunOutcome.MISSED)
+        _record_missed_run(item.schedule, item, RunOutcome.DROPPED)
         return
 
     reason = "It may have been sent or cancelled before the restore or failover"

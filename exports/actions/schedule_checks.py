@@ -5,6 +5,8 @@ The schedule's form, partner files and their approval share these checks.
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
+from functools import cache, partial
+from itertools import islice, takewhile
 from typing import Final, NamedTuple
 from zoneinfo import ZoneInfo
 
@@ -24,8 +26,8 @@ from exports.states import Status
 from exports.support.dates import format_zoned
 
 OVERLAP_HORIZON: Final = timedelta(days=366)
-MAX_OVERLAP_STEPS: Final = 1_000
-"""Enough to reach the horizon if either of two schedules runs at most twice a day."""
+MAX_COMPARED_RUNS: Final = 12_000
+"""Enough for a year of hourly runs, a month of runs every five minutes, or a week of runs every minute."""
 
 
 def find_minute_problem(cron_line: str) -> str:
@@ -101,19 +103,23 @@ class Overlap(NamedTuple):
 
 
 def find_overlap(destination: Destination, changes: Sequence[ScheduleChange]) -> Overlap | None:
-    """Compare each changed schedule with the partner's others, as they would be after `changes`."""
+    """Compare each changed schedule with the partner's others, as they would be after `changes`.
+
+    Runs beyond `OVERLAP_HORIZON` or `MAX_COMPARED_RUNS` are not compared.
+    """
     changed = [change.new for change in changes if change.new.next_run_at]
     if not changed:
         return None
 
+    list_runs = cache(partial(_list_compared_runs, now=timezone.now()))
     others = _list_enabled(destination, changes)
     for schedule in changed:
         others.remove(schedule)
         for other in others:
             if schedule.column_values != other.column_values or not have_same_people(destination, schedule, other):
                 continue
-            if due_at := find_shared_run(schedule, other, timezone.now()):
-                return Overlap(schedule, other, due_at)
+            if shared := list_runs(schedule) & list_runs(other):
+                return Overlap(schedule, other, min(shared))
     return None
 
 
@@ -121,19 +127,9 @@ def have_same_people(destination: Destination, first: Schedule, second: Schedule
     return Mailing(destination, first.selection, {}).people_key == Mailing(destination, second.selection, {}).people_key
 
 
-def find_shared_run(first: Schedule, second: Schedule, after: datetime) -> datetime | None:
-    """Return when both schedules are next due. None if that is beyond `OVERLAP_HORIZON` or `MAX_OVERLAP_STEPS`."""
-    horizon = after + OVERLAP_HORIZON
-    due_at = first.get_next_run(after)
-    # Each skips ahead to the other's next run, so the one that runs less often decides the number of steps.
-    for schedule in (second, first) * MAX_OVERLAP_STEPS:
-        if due_at is None or due_at > horizon:
-            break
-        reached_at = schedule.get_next_run(due_at - timedelta(seconds=1))
-        if reached_at == due_at:
-            return due_at
-        due_at = reached_at
-    return None
+def _list_compared_runs(schedule: Schedule, now: datetime) -> set[datetime]:
+    within_horizon = takewhile(lambda due_at: due_at <= now + OVERLAP_HORIZON, schedule.due_times(now))
+    return set(islice(within_horizon, MAX_COMPARED_RUNS))
 
 
 class EarlyRun(NamedTuple):

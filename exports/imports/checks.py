@@ -17,18 +17,17 @@ from psycopg import sql
 
 from exports.choices import NAME_ROLES, FieldRole, FieldType, Operator
 from exports.contacts.changes import Saved
-from exports.contacts.conditions import Condition, FilterEntry, walk
+from exports.contacts.conditions import Condition
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.parsing import Value, ValueChange
 from exports.contacts.spreadsheets import IdSpellings
 from exports.contacts.store import BATCH_SIZE
-from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, compose_entry
-from exports.files.selections import get_conditions
 from exports.imports.age import UNDO_WARNING
+from exports.imports.field_uses import FieldUse, describe_uses, list_field_uses
 from exports.imports.report import ColumnReport, Report
-from exports.models import Contact, ContactField, Destination, Schedule
+from exports.models import Contact, ContactField
 from exports.models.import_fields import Effect, Risk
 from exports.sql import execute
 
@@ -92,8 +91,13 @@ class _Watch:
     earlier_dates: int = 0
     later_dates: int = 0
     conditions: dict[str, _Shift] = field(default_factory=dict)
-    partners: set[str] = field(default_factory=set)
-    scheduled_partners: set[str] = field(default_factory=set)
+    uses: list[FieldUse] = field(default_factory=list)
+
+    def add_use(self, use: FieldUse, fields: Fields) -> None:
+        for condition in (use.condition, *_split_excluded_tags(use.condition)):
+            predicate = compose_entry(condition, fields, use.time_zone)
+            self.conditions[predicate.as_string()] = _Shift(predicate)
+        self.uses.append(use)
 
 
 class Checks:
@@ -117,35 +121,10 @@ class Checks:
         for key in keys:
             has_value = sql.SQL("{} IS NOT NULL").format(normalized_sql(fields[key]))
             self._watches[key] = _Watch(fields[key], _Shift(has_value))
-        self._watch_contracts(fields)
-        self._watch_schedules(fields)
-
-    def _watch_contracts(self, fields: Fields) -> None:
-        destinations = Destination.objects.filter(tenant_id=self._tenant_id, archived_at=None)
-        for partner, version_id in destinations.values_list("name", "active_contract"):
-            if contract := read_contract(version_id):
-                for watch in self._watch_conditions(contract.filters, fields, contract.time_zone):
-                    watch.partners.add(partner)
-
-    def _watch_schedules(self, fields: Fields) -> None:
-        schedules = Schedule.objects.filter(selection__tenant_id=self._tenant_id, destination__archived_at=None)
-        enabled = schedules.exclude(next_run_at=None)
-        for schedule in enabled.select_related("selection", "destination"):
-            if schedule.selection is None:
-                continue
-            with suppress(SelectionError):  # Such a schedule sends nothing.
-                entries = get_conditions(schedule.selection)
-                for watch in self._watch_conditions(entries, fields, schedule.time_zone):
-                    watch.scheduled_partners.add(schedule.destination.name)
-
-    def _watch_conditions(self, entries: Iterable[FilterEntry], fields: Fields, time_zone: str) -> Iterator[_Watch]:
-        """Add each condition on an imported field to that field's watch, and yield the watch."""
-        for condition in walk(entries):
-            if watch := self._watches.get(condition.field):
-                for watched in (condition, *_split_excluded_tags(condition)):
-                    predicate = compose_entry(watched, fields, time_zone)
-                    watch.conditions[predicate.as_string()] = _Shift(predicate)
-                yield watch
+        for use in list_field_uses(tenant_id):
+            if watch := self._watches.get(use.condition.field):
+                with suppress(SelectionError):  # No file is sent under such a condition.
+                    watch.add_use(use, fields)
 
     def observe_people(self, changed: Sequence[Saved], added_ids: Sequence[str]) -> None:
         """Note the contacts of a batch that are new, or that may have become someone else."""
@@ -294,7 +273,7 @@ class Checks:
             verb = "become invalid"
         main_effect: Effect = "emptied" if emptied >= lost / 2 else "invalid"
         summary = f"“{watch.contact_field.label}” would {verb} for {contacts}."
-        return Risk(summary, _describe_use(watch), watch.contact_field.key, main_effect)
+        return Risk(summary, describe_uses(watch.uses), watch.contact_field.key, main_effect)
 
     def _check_identity(self, watch: _Watch) -> Risk | None:
         if not _is_identity(watch.contact_field):
@@ -321,7 +300,7 @@ class Checks:
             else:
                 continue
             summary = f"“{watch.contact_field.label}” would change so that {effect}."
-            return Risk(summary, _describe_use(watch), watch.contact_field.key, "changed")
+            return Risk(summary, describe_uses(watch.uses), watch.contact_field.key, "changed")
         return None
 
     def _count_if_many(self, shift: _Shift, percent: int) -> int | None:
@@ -424,15 +403,3 @@ def _is_many(part: int, whole: int, percent: int) -> bool:
 
 def _describe_share(part: int, whole: int) -> str:
     return f"all {whole:,}" if part == whole else f"{part:,} of the {whole:,}"
-
-
-def _describe_use(watch: _Watch) -> str:
-    match sorted(watch.partners):
-        case [] if watch.scheduled_partners:
-            return f"A schedule for {', '.join(sorted(watch.scheduled_partners))} depends on this field."
-        case []:
-            return ""
-        case [partner]:
-            return f"{partner}’s contract depends on this field."  # noqa: RUF001
-        case partners:
-            return f"The contracts with {', '.join(partners)} depend on this field."

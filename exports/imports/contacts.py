@@ -15,8 +15,8 @@ from exports.imports.age import get_write_time, renew_age
 from exports.imports.field_changes import changing_field, read_field
 from exports.imports.importer import Importer
 from exports.imports.mapping import (
+    check_missing_columns,
     choose_new_roles,
-    describe_missing_columns,
     find_guessed_columns,
     get_parse_options,
     make_label,
@@ -45,8 +45,8 @@ class ContactImporter(Importer):
         _save_rows(self, table, report, get_write_time(self.record))
         report.risks = self._check_mapping(report) + report.risks
         # `resolve_settings()` has refused an unattended import without these columns.
-        if missing := describe_missing_columns(self.record, report.settings, table.header):
-            report.risks.append(Risk(missing, "Their fields will keep their old values."))
+        if risk := check_missing_columns(self.record, report.settings, table.header):
+            report.risks.append(risk)
         return report
 
     def on_completed(self, report: Report) -> None:

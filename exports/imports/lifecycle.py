@@ -77,10 +77,7 @@ def start_sync(sync: Sync, created_by: str, *, needs_review: bool = False) -> Co
         Sync.objects.select_for_update(no_key=True).get(id=sync.id)
         unfinished = sync.imports.filter(finished_at=None)
         if needs_review:
-            # A failed run keeps holding exports, until a later one makes up for it.
-            detail = "Superseded by a later run."
-            unfinished.filter(created_by=sync.actor).finish(ImportStatus.FAILED, detail=detail)
-            unfinished.finish(ImportStatus.CANCELED, detail=detail)
+            end_runs(sync, "Superseded by a later run.")
 
         # The user has probably fixed the cause for which a run waits for its next try.
         _queue(unfinished.filter(status=ImportStatus.QUEUED, queued_at__gt=ClockTimestamp()))
@@ -88,6 +85,15 @@ def start_sync(sync: Sync, created_by: str, *, needs_review: bool = False) -> Co
         if in_progress := unfinished.exclude(IS_UNCONFIRMED).first():
             return in_progress
         return _create_run(sync, created_by, needs_review=needs_review or _lacks_review(sync))
+
+
+def end_runs(sync: Sync, detail: str) -> None:
+    """End the unfinished runs of a locked sync.
+
+    A scheduled one fails, so that it holds exports: nobody has decided to go on without its opt-outs.
+    """
+    sync.imports.filter(created_by=sync.actor).finish(ImportStatus.FAILED, detail=detail)
+    sync.imports.all().finish(ImportStatus.CANCELED, detail=detail)
 
 
 def start_scheduled_sync(sync: Sync, due_at: datetime) -> bool:

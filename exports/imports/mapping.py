@@ -33,10 +33,12 @@ from exports.import_settings import (
     ImportSettings,
     UnknownColumns,
 )
+from exports.imports.field_uses import FieldUse, describe_uses, list_field_uses
 from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, simplify
 from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.tables import Table
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
+from exports.models.import_fields import Risk
 
 MAX_EARLIER_IMPORTS: Final = 50
 MAX_NAMED_COLUMNS: Final = 3
@@ -144,8 +146,8 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
         settings = settings.replace(decimal_separator=_detect_decimal_separator(table, settings, fields))
 
     is_unattended = not record.needs_review and not record.preview_digest
-    if is_unattended and (missing := describe_missing_columns(record, settings, table.header)):
-        raise ContactDataError(f"{missing} Restore them, or change the mapping to ignore them.")
+    if is_unattended and (risk := check_missing_columns(record, settings, table.header)):
+        raise ContactDataError(f"{risk.summary} {risk.note}")
 
     # Save which of several columns for one field is preferred, in case a later file reorders them.
     uses = Counter(filter(None, settings.columns.values()))
@@ -456,11 +458,10 @@ def _find_upload_settings(record: ContactImport, header: Sequence[str], *, is_qu
     return settings
 
 
-def describe_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> str:
-    """Return a warning if this import lacks columns that the previous import used.
+def check_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> Risk | None:
+    """Return a risk if this import lacks columns that the previous import used.
 
-    Return an empty string otherwise. If a column is missing, its contact field is not updated. A field
-    such as consent could then become outdated without anyone noticing.
+    Their fields are not updated, so a field such as consent could become outdated without anyone noticing.
 
     The previous import is chosen from the completed imports:
 
@@ -480,16 +481,34 @@ def describe_missing_columns(record: ContactImport, settings: ImportSettings, he
     elif record.needs_review:
         before = _find_earlier_settings(record, header)
     else:
-        return ""  # An unattended merge may update only some of the fields.
+        return None  # An unattended merge may update only some of the fields.
 
     ignored = record.settings.columns
-    lost = get_fields(record.tenant_id).keys() - settings.columns.values()
+    fields = get_fields(record.tenant_id)
+    lost = fields.keys() - settings.columns.values()
     missing = [name for name, key in before.columns.items() if key in lost and name not in ignored]
     if record.sync_id and not record.needs_review and before.id_column != settings.id_column:
         missing.append(str(before.id_column))
     if not missing:
-        return ""
-    return f"Columns of the previous import are missing: {', '.join(missing)}."
+        return None
+
+    summary = f"Columns of the previous import are missing: {', '.join(missing)}."
+    frozen_keys = lost & {before.columns.get(name) for name in missing}
+    uses = [use for use in list_field_uses(record.tenant_id) if use.condition.field in frozen_keys]
+    return Risk(summary, f"Their fields will keep their old values. {_advise_on_frozen_fields(uses, fields)}")
+
+
+def _advise_on_frozen_fields(uses: Sequence[FieldUse], fields: Mapping[str, ContactField]) -> str:
+    if not uses:
+        return "Restore the columns, or change the mapping to ignore them."
+
+    sentences = []
+    for key, field in fields.items():
+        if of_field := [use for use in uses if use.condition.field == key]:
+            sentences.append(describe_uses(of_field, f"the field “{field.label}”"))
+    sentences.append("If its column was renamed, map the new column to that field. Otherwise, restore the column.")
+    sentences.append("Do not ignore it, or changes such as opt-outs no longer arrive.")
+    return " ".join(sentences)
 
 
 def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | None = None) -> str:

@@ -120,6 +120,7 @@ class RunOutcome(models.TextChoices):
     MISSED = "Missed", "Missed: not started within the maximum delay"
     SKIPPED = "Skipped", "Skipped: the previous export was unfinished"
     DISABLED = "Disabled", "Skipped: exports to the partner were disabled"
+    DROPPED = "Dropped", "Settled in the review after a restore or failover"
 
 
 class ScheduleRun(models.Model):

@@ -243,6 +243,8 @@ def _describe_end_of_hold(record: ContactImport) -> str:
         if record.is_unconfirmed or not record.sync_id:
             return "this import is completed or cancelled"
         return "this import is completed"
+    if record.source == ImportSource.SYNC and record.sync_id is None:  # A deleted sync has no later run.
+        return "this import is dismissed"
     if record.file is None or record.file.sync.repeats_earlier_files:
         return "this import is dismissed or a later one makes up for it"
     if record.file.is_listed:

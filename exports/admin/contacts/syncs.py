@@ -18,8 +18,8 @@ from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, RecordType
 from exports.admin.schedules.forms import DAYS, TimesForm, find_first_run, get_initial_times
 from exports.conf import get_settings
-from exports.imports.lifecycle import start_sync
-from exports.models import AuditEntry, DatabaseEngine, ImportMode, ImportStatus, Sync, TlsMode
+from exports.imports.lifecycle import end_runs, start_sync
+from exports.models import AuditEntry, DatabaseEngine, ImportMode, Sync, TlsMode
 from exports.support.credentials import Secret, encrypt
 
 SYNC: Final = RecordType(Sync.objects.all(), "tenant_id", navigation.IMPORTS)
@@ -230,10 +230,11 @@ class DeleteSyncView(SyncPage):
     title = "Delete {record}?"
     submit_label = "Delete the sync and keep what it imported"
     is_dangerous = True
+    effects = ("A scheduled run that has not finished fails, and holds exports until someone dismisses it.",)
 
     def act(self, _form: forms.Form) -> None:
         with transaction.atomic():
             sync = get_object_or_404(Sync.objects.select_for_update(), id=self.record.id)
-            sync.imports.all().finish(ImportStatus.CANCELED, detail="The sync was deleted.")
+            end_runs(sync, "The sync was deleted.")
             audit(self.request, "Deleted sync", sync)
             sync.delete()

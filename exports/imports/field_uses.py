@@ -1,0 +1,51 @@
+"""Finds the conditions that test a tenant's fields, so that an import can say which partners it affects."""
+
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from typing import NamedTuple
+from uuid import UUID
+
+from exports.contacts.conditions import Condition, walk
+from exports.contracts.versions import read_contract
+from exports.errors import SelectionError
+from exports.files.selections import get_conditions
+from exports.models import Destination, Schedule
+
+
+class FieldUse(NamedTuple):
+    """A condition of a partner's active contract, or of one of its enabled schedules."""
+
+    condition: Condition
+    partner: str
+    time_zone: str
+    is_in_contract: bool
+
+
+def list_field_uses(tenant_id: UUID) -> Iterator[FieldUse]:
+    destinations = Destination.objects.filter(tenant_id=tenant_id, archived_at=None)
+    for partner, version_id in destinations.values_list("name", "active_contract"):
+        if contract := read_contract(version_id):
+            for condition in walk(contract.filters):
+                yield FieldUse(condition, partner, contract.time_zone, is_in_contract=True)
+
+    enabled = Schedule.objects.filter(destination__in=destinations).exclude(next_run_at=None)
+    for schedule in enabled.select_related("selection", "destination"):
+        if schedule.selection is None:
+            continue
+        with suppress(SelectionError):  # Such a schedule sends nothing.
+            for condition in walk(get_conditions(schedule.selection)):
+                yield FieldUse(condition, schedule.destination.name, schedule.time_zone, is_in_contract=False)
+
+
+def describe_uses(uses: Collection[FieldUse], subject: str = "this field") -> str:
+    """Say whose contracts depend on `subject`, or else whose schedules. Without `uses`, return an empty string."""
+    if not uses:
+        return ""
+    match sorted({use.partner for use in uses if use.is_in_contract}):
+        case []:
+            partners = sorted({use.partner for use in uses})
+            return f"A schedule for {', '.join(partners)} depends on {subject}."
+        case [partner]:
+            return f"{partner}’s contract depends on {subject}."  # noqa: RUF001
+        case partners:
+            return f"The contracts with {', '.join(partners)} depend on {subject}."
