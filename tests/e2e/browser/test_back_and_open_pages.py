@@ -183,9 +183,8 @@ def test_back_after_saving_a_schedule_adds_no_other(owner: BrowserTab, printer: 
 
     for move in (page.go_back, page.reload):
         move()
-        expect_values(page, "Berlin")
-    press(page, "Save")
-    page.get_by_role("link", name="Open that schedule").click()
+        expect(page.get_by_text("You have already used this form.")).to_be_visible()
+    page.get_by_role("link", name="Open the schedule to change it").click()
     page.get_by_label("Value").fill("Ulm")
     press(page, "Save")
     page.get_by_text("Saved the schedule.").wait_for()

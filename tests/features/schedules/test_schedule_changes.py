@@ -18,7 +18,7 @@ from exports.admin.exports.urls import export_url
 from exports.admin.partners.base import destination_url, version_url
 from exports.models import Destination, DestinationContract, ExportJob, Schedule
 from tests.support.background import run_job
-from tests.support.console.pages import EVERYONE, fields_of, submit_form, text_of
+from tests.support.console.pages import EVERYONE, enter_condition, fields_of, find_link, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import finish_test
 from tests.support.factories import ClientFactory, HoldFactory, ScheduleFactory
@@ -32,6 +32,8 @@ ADD = "/admin/exports/schedule/add/"
 APPLY = "/admin/exports/destination/apply-file/"
 EVERY_MINUTE = "“* 5,6 * * *” sends a file every minute. To send on the hour, enter “0 5,6 * * *”."
 WAITING = "An export of the schedule “Weekly” is still waiting to be sent."
+KEEPS_SELECTION = "It keeps the selection that it started with."
+OVERLAP = "would both send the same contacts on"
 APPROVAL = {"do": "approve", "reason": "Agreed"}
 CheckFile = Callable[[str], str]
 
@@ -219,7 +221,7 @@ def test_file_that_only_renames_schedules_brings_no_run_forward(
     assert "the next run would be" not in shown
 
 
-# An export that waits while its schedule is disabled
+# An export that waits while its schedule is changed or disabled
 
 
 def test_disabled_schedule_offers_to_cancel_its_held_export(shop: LetterShop, ann: RoleClient, url: str) -> None:
@@ -227,11 +229,12 @@ def test_disabled_schedule_offers_to_cancel_its_held_export(shop: LetterShop, an
     pause = HoldFactory.create(destination=shop.destination)
     run_queued_exports(shop.worker)
     cancel_url = export_url(ExportJob.objects.get().id, "cancel")
-    assert WAITING not in text_of(ann.get(url))
 
     page = ann.get(submit_form(ann, url, is_on="").url)
 
-    assert f"{WAITING} Disabling the schedule does not cancel it. Ask omar to cancel it" in text_of(page)
+    assert f"{WAITING} {KEEPS_SELECTION} Disabling the schedule does not cancel it. Ask omar to cancel it" in text_of(
+        page
+    )
     assert cancel_url not in page.text
     assert cancel_url in omar.get(url).text
 
@@ -249,6 +252,112 @@ def test_file_that_disables_a_schedule_names_its_waiting_export(shop: LetterShop
 
     assert WAITING in text_of(upload(ann, text))
     assert WAITING in text_of(shop.sign_in_as("Export administrators").get(propose_file(ann, text)))
+
+
+def test_narrowed_schedule_names_the_export_that_keeps_the_old_selection(
+    shop: LetterShop, ann: RoleClient, url: str
+) -> None:
+    page = ann.get(submit_form(ann, url, **enter_condition("email", "is", "ann@example.org")).url)
+    run_queued_exports(shop.worker)
+
+    assert f"{WAITING} {KEEPS_SELECTION}" in text_of(page)
+    assert b"bob@example.org" in shop.read_files()["contacts-1.csv"]
+
+
+@pytest.mark.usefixtures("url")
+def test_file_that_narrows_a_schedule_names_its_waiting_export(check_file: CheckFile) -> None:
+    narrowed = 'enabled = true\nconditions = [{field = "email", values = ["ann@example.org"]}]'
+
+    assert f"{WAITING} {KEEPS_SELECTION}" in check_file(edit_file("enabled = true", narrowed))
+
+
+# Two schedules for the same people
+
+
+def add_to_file(name: str, cron_line: str) -> str:
+    schedule = f'[[schedules]]\nname = "{name}"\ncron = "{cron_line}"\ntime_zone = "UTC"\n'
+    return f"{export_partner(Destination.objects.get())}\n{schedule}"
+
+
+def test_used_form_adds_no_second_schedule(shop: LetterShop, ann: RoleClient, ran_at: datetime) -> None:
+    form = fields_of(ann.get(ADD)) | EVERYONE | enter(ran_at)
+    saved = ann.post(ADD, form)
+
+    refused = ann.post(ADD, form | {"at": f"{ran_at - timedelta(minutes=1):%H:%M}"})
+    Schedule.objects.update(next_run_at=ran_at)
+    run_job("exports.start_scheduled")
+    run_queued_exports(shop.worker)
+
+    assert find_link(refused, "Open the schedule to change it") == saved.url
+    assert list(shop.read_files()) == ["contacts-1.csv"]
+
+
+def test_fresh_form_adds_a_second_run_a_day(ann: RoleClient) -> None:
+    for at in ("06:00", "18:00"):
+        submit_form(ann, ADD, days="* * *", at=at, **EVERYONE)
+
+    assert Schedule.objects.count() == 2
+
+
+def test_search_for_an_overlap_is_bounded(ann: RoleClient, ran_at: datetime) -> None:
+    in_two_months = ran_at + timedelta(days=62)
+
+    for cron_line in ("*/1 * * * *", f"0 6 1 {in_two_months.month} *"):
+        assert submit_form(ann, ADD, cron_line=cron_line, **EVERYONE).status_code == 302
+
+
+def test_form_names_the_minute_that_two_schedules_would_share(ann: RoleClient, later: datetime) -> None:
+    first = submit_form(ann, ADD, name="Weekly", **enter(later), **enter_condition("city", "one_of", "Ulm, Bonn"))
+    in_lima = later - timedelta(hours=5)
+    daily = {"name": "Daily", "days": "* * *", "at": f"{in_lima:%H:%M}", "time_zone": "America/Lima"}
+
+    refused = submit_form(ann, ADD, **daily, **enter_condition("city", "one_of", "bonn, ulm"))
+
+    assert f"“Daily” and the schedule “Weekly” {OVERLAP} {in_lima:%a %-d %b %Y %H:%M}" in text_of(refused)
+    assert find_link(refused, "Open the other schedule") == first.url
+    assert Schedule.objects.count() == 1
+    assert ann.post(ADD, fields_of(refused) | enter_condition("city", "is", "Kiel")).status_code == 302
+
+
+@pytest.mark.usefixtures("url")
+def test_schedule_that_would_overlap_cannot_be_enabled(ann: RoleClient, ran_at: datetime) -> None:
+    disabled = submit_form(ann, ADD, days="* * *", at=f"{ran_at:%H:%M}", is_on="", **EVERYONE)
+
+    assert OVERLAP in text_of(submit_form(ann, disabled.url, is_on="on"))
+    assert Schedule.objects.exclude(next_run_at=None).count() == 1
+
+
+@pytest.mark.usefixtures("url")
+def test_file_that_adds_an_overlapping_schedule_is_refused(check_file: CheckFile, ran_at: datetime) -> None:
+    answer = check_file(add_to_file("Daily", f"{ran_at.minute} {ran_at.hour} * * *"))
+
+    assert f"{OVERLAP} {ran_at + timedelta(days=7):%a %-d %b %Y %H:%M} UTC." in answer
+    assert DestinationContract.objects.count() == 1
+
+
+@pytest.mark.usefixtures("url")
+def test_file_is_not_refused_for_an_overlap_that_it_leaves_alone(
+    shop: LetterShop, ann: RoleClient, ran_at: datetime, later: datetime
+) -> None:
+    ScheduleFactory.create(destination=shop.destination, name="Twin", cron_line=weekly(ran_at), window_hours=12)
+
+    proposal = propose_file(ann, add_to_file("Later", weekly(later)))
+    submit_form(shop.sign_in_as("Export administrators"), proposal, **APPROVAL)
+
+    assert Schedule.objects.exclude(next_run_at=None).count() == 3
+
+
+def test_approval_does_not_bring_back_an_overlap_that_was_mended_since(
+    shop: LetterShop, ann: RoleClient, url: str, ran_at: datetime, later: datetime
+) -> None:
+    ScheduleFactory.create(destination=shop.destination, name="Twin", cron_line=weekly(ran_at), window_hours=12)
+    proposal = propose_file(ann, add_to_file("Later", weekly(later)))
+    submit_form(ann, url, is_on="")
+
+    refused = submit_form(shop.sign_in_as("Export administrators"), proposal, **APPROVAL)
+
+    assert OVERLAP in text_of(refused)
+    assert Schedule.objects.exclude(next_run_at=None).get().name == "Twin"
 
 
 # Cron expressions

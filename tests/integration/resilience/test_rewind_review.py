@@ -25,9 +25,9 @@ from exports.models import (
     DatabaseRewind,
     Destination,
     ExportJob,
+    FeedEvent,
     RewindScan,
     RewindSignal,
-    RunOutcome,
 )
 from exports.privacy.requests import lift_request
 from exports.queries.rewinds import find_open_rewind
@@ -160,7 +160,29 @@ def test_administrator_chooses_which_missed_runs_start_after_a_database_rewind(
     run_queued(local_worker)
 
     assert recipient.list_files() == [f"contacts-{derive_delivery_key(wanted)}.csv"]
-    assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
+    page = text_of(administrator.get(f"/admin/exports/schedule/{schedule.id}/change/"))
+    assert page.count("Settled in the review after a restore or failover") == 2
+
+
+def test_run_whose_file_the_review_found_is_not_reported_as_missed(
+    recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
+) -> None:
+    schedule = ScheduleFactory.create(destination=recipient.destination)
+    assert schedule.next_run_at is not None
+    sent = schedule.export_id(schedule.next_run_at)
+    file = recipient.inbox / f"contacts-{derive_delivery_key(sent)}.csv"
+    file.touch()
+    rewind_and_scan()
+
+    submit_decisions(administrator, {sent: "drop"})
+    assert finish_review(administrator).status_code == 302
+    run_as("api", run_schedules.run)
+    run_queued(local_worker)
+
+    assert "catch up" not in text_of(administrator.get("/admin/attention/"))
+    assert "Missed" not in text_of(administrator.get("/admin/exports/schedule/"))
+    assert not FeedEvent.objects.filter(kind="schedule.Missed").exists()
+    assert recipient.list_files() == [file.name]
 
 
 def test_export_recreated_after_a_database_rewind_is_not_delivered_twice(

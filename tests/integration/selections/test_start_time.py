@@ -157,6 +157,25 @@ def test_file_name_takes_its_date_from_the_requested_start_time(german_partner: 
     assert run_as("api", find_file_time, job, contract).day == 4, "also for an export that no worker has read"
 
 
+def test_run_again_keeps_the_start_of_a_cancelled_export(german_partner: GermanPartner, operator: RoleClient) -> None:
+    operator.cookies["timezone"] = "Asia/Kolkata"
+    cancelled = german_partner.create(not_before=TOMORROW.isoformat())
+    submit_form(operator, f"{EXPORTS}{cancelled.id}/cancel/", reason="Wrong name")
+
+    submit_form(operator, operator.get(f"{EXPORTS}{cancelled.id}/again/").url, confirmed="yes")
+    again = german_partner.run(ExportJob.objects.exclude(id=cancelled.id).get())
+
+    assert Hold.objects.get(job_id=again.id).until == TOMORROW
+    assert german_partner.recipient.list_files() == []
+
+
+def test_run_again_drops_a_start_that_has_passed(german_partner: GermanPartner, operator: RoleClient) -> None:
+    cancelled = german_partner.create(not_before=(timezone.now() - timedelta(minutes=1)).isoformat())
+    submit_form(operator, f"{EXPORTS}{cancelled.id}/cancel/", reason="Wrong name")
+
+    assert fields_of(operator.get(f"{EXPORTS}{cancelled.id}/again/", follow=True))["not_before"] == ""
+
+
 def test_idempotent_retry_must_use_the_same_start_time(german_partner: GermanPartner) -> None:
     job_id = str(uuid.uuid4())
     later = TOMORROW + timedelta(hours=1)

@@ -620,3 +620,50 @@ def test_sync_may_run_every_minute_but_not_beside_chosen_days(make_office: MakeO
 
     submit_form(office.user, url, days="", at="", cron_line="* * * * *")
     assert Sync.objects.get().cron_line == "* * * * *"
+
+
+def test_deleting_a_sync_releases_no_export_that_its_waiting_run_holds(make_office: MakeOffice) -> None:
+    office = make_office("full", "dated")
+    office.begin_day()
+    half = "".join(f"{person},False\n" for person in PEOPLE[:15])
+    office.source.put(1, f"external_id,consent\n{half}")
+    job = office.create_export()
+    assert office.catch_up_and_send(job) is None
+    assert [problem.status for problem in office.list_problems()] == ["Waiting"]
+
+    submit_form(office.user, f"/admin/imports/syncs/{Sync.objects.get().id}/delete/")
+
+    assert office.catch_up_and_send(job) is None
+    [failure] = office.list_problems()
+    url = f"/admin/imports/{failure.id}/"
+    assert url in office.user.get("/admin/attention/").text
+    assert "New exports are held until this import is dismissed." in text_of(office.user.get(url))
+
+    office.skip(failure)
+
+    assert office.catch_up_and_send(job) == PEOPLE[1:]
+
+
+def test_advice_on_a_renamed_consent_column_lets_its_opt_outs_arrive(make_office: MakeOffice) -> None:
+    office = make_office("full", "dated")
+    office.begin_day()
+    office.source.put(1, office.source.make(1).text.replace("consent", "May_Mail__c"))
+    job = office.create_export()
+    assert office.catch_up_and_send(job) is None
+    user = office.user
+
+    [failure] = office.list_problems()
+    failure_text = text_of(user.get(f"/admin/imports/{failure.id}/"))
+    review = user.post(f"/admin/imports/syncs/{failure.sync_id}/run/", {"review": "yes"}).url
+    run_imports()
+    submit_form(user, f"{review}mapping/")
+    run_imports()
+
+    for text in (failure_text, text_of(user.get(review))):
+        assert f"{job.destination.name}’s contract depends on the field “Consent”." in text  # noqa: RUF001
+        assert "map the new column to that field" in text
+        assert "to ignore them" not in text
+
+    preview_and_confirm(user, review, column_1="consent")
+
+    assert office.catch_up_and_send(job) == PEOPLE[2:]

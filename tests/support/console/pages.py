@@ -159,6 +159,12 @@ def get_choices(response: Any, name: str, form_id: str = "action-form") -> list[
     return _parse_form(response, form_id).options.get(name, [])
 
 
+def enter_condition(field: str, operator: str, value: str = "") -> dict[str, str]:
+    """Return the inputs that narrow an export or a schedule by one condition."""
+    row = {"filters-0-field": field, "filters-0-operator": operator, "filters-0-value": value}
+    return SOME | {"filters-TOTAL_FORMS": "1"} | row
+
+
 def submit_form(web_client: RoleClient, path: str, **values: object) -> Any:
     """Open a page and submit its form with the given values. Redirects are not followed."""
     opened = web_client.get(path)

@@ -1,0 +1,184 @@
+"""Anniversaries count from the day in the file's name, however late the file is built."""
+
+from datetime import UTC, date, datetime, time, timedelta
+from typing import Any
+from uuid import uuid4
+
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.actions.run_schedules import record_run
+from exports.admin.exports.urls import export_url
+from exports.contacts.conditions import Condition
+from exports.files.selections import build_selection, save_selection
+from exports.models import CreationRequest, ExportJob, Hold, RunOutcome, Schedule
+from exports.worker import rechecks
+from tests.support import transitions
+from tests.support.console.pages import (
+    EXPORTS,
+    enter_condition,
+    fields_of,
+    sign_in_with_all_roles,
+    submit_form,
+    text_of,
+)
+from tests.support.constants import ALIASES
+from tests.support.factories import ScheduleFactory
+from tests.support.letter_shop import LetterShop, run_queued_exports
+from tests.support.queries import get_export, reload
+from tests.support.recovery import recover
+from tests.support.roles import run_as
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+TERMS: dict[str, Any] = {"columns": ["external_id"], "file_name": "c_{yyyy}{mm}{dd}_{nnn}.csv"}
+ON_THE_DAY = {"field": "birthday", "operator": "anniversary_within_days", "values": ["0"]}
+
+
+def day_at(offset: int) -> date:
+    return datetime.now(UTC).date() + timedelta(days=offset)
+
+
+def born_on(**days: date) -> dict[str, dict[str, str]]:
+    return {name: {"birthday": f"1984-{day:%m-%d}"} for name, day in days.items()}
+
+
+def start_run(schedule: Schedule, day: date) -> ExportJob:
+    """Return the export of a run that started at 23:58 on `day`, and has waited since."""
+    due_at = datetime.combine(day, time(23, 58), UTC)
+    run_as("api", record_run, schedule, due_at, RunOutcome.STARTED)
+    return get_export(schedule.export_id(due_at))
+
+
+def add_schedule(shop: LetterShop, *conditions: dict[str, Any]) -> Schedule:
+    selection = None
+    if conditions:
+        selection, _ = build_selection(shop.tenant.id, uuid4(), [Condition(**entry) for entry in conditions], None)
+        save_selection(selection)
+    return ScheduleFactory.create(destination=shop.destination, selection=selection, next_run_at=None)
+
+
+def receive(shop: LetterShop) -> dict[str, list[str]]:
+    run_queued_exports(shop.worker)
+    return {name: content.decode().split()[1:] for name, content in shop.read_files().items()}
+
+
+@pytest.mark.parametrize(
+    ("comparison", "in_november", "in_december"),
+    [
+        ({"operator": "anniversary_next_month"}, ["dec"], ["jan"]),
+        ({"operator": "anniversary_this_month"}, ["nov"], ["dec"]),
+        ({"operator": "anniversary_within_days", "values": ["2"]}, ["dec"], ["jan"]),
+    ],
+)
+def test_late_run_has_the_people_of_its_own_day(
+    partner: PartnerAccount,
+    local_worker: LocalWorker,
+    comparison: dict[str, Any],
+    in_november: list[str],
+    in_december: list[str],
+) -> None:
+    people = born_on(nov=date(1984, 11, 2), dec=date(1984, 12, 2), jan=date(1984, 1, 2), feb=date(1984, 2, 2))
+    shop = LetterShop(partner, local_worker, people, filters=[{"field": "birthday"} | comparison], **TERMS)
+    schedule = add_schedule(shop)
+
+    start_run(schedule, date(2025, 11, 30))
+    start_run(schedule, date(2025, 12, 31))
+
+    assert receive(shop) == {"c_20251130_001.csv": in_november, "c_20251231_001.csv": in_december}
+
+
+def test_replacement_names_and_keeps_the_day_of_its_original(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    day = day_at(-2)
+    shop = LetterShop(partner, local_worker, born_on(ann=day, bob=day_at(0)), **TERMS)
+    failed = start_run(add_schedule(shop, ON_THE_DAY), day)
+    transitions.claim(failed, shop.destination)
+    transitions.fail(reload(failed))
+    operator = shop.sign_in_as("Export operators")
+    url = export_url(failed.id, "replace")
+
+    assert f"Its anniversaries count from {day:%-d %b %Y}" in text_of(operator.get(url))
+    submit_form(operator, url, reason="The disk was full")
+    operator.post(export_url(ExportJob.objects.get(replaces_job_id=failed.id).id, "send_now"))
+
+    assert receive(shop) == {f"c_{day:%Y%m%d}_001.csv": ["ann"]}
+
+
+def test_preview_of_a_later_start_has_the_people_of_that_day(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    day = day_at(5)
+    shop = LetterShop(partner, local_worker, born_on(ann=day_at(0), bob=day, cy=day), **TERMS)
+    operator = sign_in_with_all_roles(shop.tenant)
+    condition = enter_condition("birthday", "anniversary_within_days", "0")
+
+    preview = submit_form(operator, f"{EXPORTS}start/", not_before=f"{day}T12:00", preview="yes", **condition)
+    operator.post(f"{EXPORTS}start/", fields_of(preview) | {"confirmed": "yes"})
+
+    assert preview.context["review"].rows == [["bob"], ["cy"]]
+    assert CreationRequest.objects.get().counted_rows == 2
+
+
+def test_other_date_conditions_count_from_today(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    people = {"expired": {"birthday": str(day_at(-31))}, "valid": {"birthday": str(day_at(-30))}}
+    shop = LetterShop(partner, local_worker, people, **TERMS)
+
+    start_run(add_schedule(shop, {"field": "birthday", "operator": "within_days", "values": ["30"]}), day_at(-2))
+
+    assert list(receive(shop).values()) == [["valid"]]
+
+
+def test_file_of_changes_counts_from_today(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    people = born_on(ann=day_at(-2), bob=day_at(0))
+    shop = LetterShop(
+        partner, local_worker, people, filters=[ON_THE_DAY], only_changes=True, key_column="external_id", **TERMS
+    )
+
+    start_run(add_schedule(shop), day_at(-2))
+
+    [[row]] = receive(shop).values()
+    assert "bob" in row
+
+
+def test_day_without_birthdays_does_not_take_a_later_one(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    shop = LetterShop(partner, local_worker, born_on(ann=day_at(0)), **TERMS)
+    schedule = add_schedule(shop, ON_THE_DAY)
+    empty = start_run(schedule, day_at(-2))
+    run_queued_exports(shop.worker)
+    recover()
+
+    run_as("worker", rechecks.run)
+
+    assert Hold.objects.get(job_id=empty.id).ended_at is None
+    operator = shop.sign_in_as("Export operators")
+    advice = text_of(operator.get(export_url(empty.id)))
+    for step in ("cancel the export", "turn on “Send empty files”", "turn off “Hold on a large change in size”"):
+        assert step in advice
+
+    submit_form(operator, export_url(empty.id, "cancel"), reason="No birthdays")
+    start_run(schedule, day_at(0))
+
+    assert receive(shop) == {f"c_{day_at(0):%Y%m%d}_001.csv": ["ann"]}
+
+
+@pytest.mark.parametrize(
+    ("terms", "conditions"),
+    [({}, [ON_THE_DAY]), ({"filters": [ON_THE_DAY], "check_size_change": False}, [])],
+    ids=["condition of the schedule", "condition of the contract"],
+)
+def test_week_of_daily_birthdays_needs_nobody(
+    partner: PartnerAccount, local_worker: LocalWorker, terms: dict[str, Any], conditions: list[dict[str, Any]]
+) -> None:
+    week = {2: ["ann"], 3: [], 4: ["bob", "cy", "dee"], 5: ["eve"], 6: [], 7: [], 8: ["fay"]}
+    people = born_on(**{name: date(1984, 6, day) for day, names in week.items() for name in names})
+    shop = LetterShop(partner, local_worker, people, send_empty=True, **TERMS, **terms)
+    schedule = add_schedule(shop, *conditions)
+
+    for day in week:
+        shop.worker.run(start_run(schedule, date(2025, 6, day)))
+
+    assert receive(shop) == {f"c_2025060{day}_001.csv": names for day, names in week.items()}
+    assert not Hold.objects.exists()
