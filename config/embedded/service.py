@@ -71,4 +71,9 @@ def _wait_until_ready(process: Process, host: str, port: int) -> None:
         errors = [line for line in process.read_output().splitlines() if line.startswith(STARTUP_ERROR_PREFIX)]
         if errors:
             raise DevstackError("\n".join(errors))
+        if process.is_running():
+            raise DevstackError(
+                f"The installation did not start within {READY_TIMEOUT_SECONDS} seconds. It was still starting, "
+                f"so try again when the machine is less busy. Its last output: {process.read_last_lines()}"
+            )
         raise DevstackError(f"The installation did not start: {process.read_last_lines()}")

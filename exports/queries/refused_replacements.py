@@ -1,7 +1,7 @@
 """Finds the export whose file a partner probably has, if its server has refused a replacement (invariant I8).
 
-Both exports have one file name, so the partner's yes does not say which one arrived. A refused rename leaves the final
-file as it was, which points to the earlier one. So that one is asked about first. The refusal alone records no outcome.
+Both exports have one file name, so the partner's yes does not say which one arrived. A server usually refuses a
+name because it is taken, so the earlier export is asked about first. The refusal alone records no outcome.
 """
 
 from collections.abc import Iterable, Sequence

@@ -51,7 +51,7 @@ def test_worker_continues_after_losing_the_response_to_its_claim(
     assert local_worker.run(job, proxied_worker)
 
     injected.wait()
-    # The worker reads the row again, finds the expected state with its own attempt, and continues.
+    # The claim did commit, so losing its response costs no second attempt.
     assert get_transitions(job) == DELIVERED
     assert reload(job).status == Status.COMPLETED
     assert reload(job).attempt_count == 1
@@ -111,7 +111,7 @@ def test_export_is_requeued_if_the_claim_response_is_lost_and_the_reread_fails(
     assert get_transitions(job) == ["Claimed"]
     assert recipient.list_files() == []
 
-    # Recovery takes the attempt over when its lease expires.
+    # Nobody works on the export now, so only recovery can queue it again.
     expire_lease(job)
     assert run_as("worker", recovery.recover)["requeued"] == 1
     assert reload(job).status == Status.QUEUED
