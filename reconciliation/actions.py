@@ -17,6 +17,7 @@ from psycopg.errors import UniqueViolation
 
 from exports.access import find_possible_aliases
 from exports.actions.create_replacement import ONE_REPLACEMENT_CONSTRAINT
+from exports.actions.recalls import recall_if_withdrawn
 from exports.database.lost_response import write_or_reread
 from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion, Evaluator, Verdict, evaluate
@@ -134,7 +135,12 @@ def correct_outcome(decision: Decision) -> DecisionResult:
         decision = replace(decision, is_self_approved=True)
     if verdict := evaluate_for_user(job):
         decision = replace(decision, evidence_conclusion=verdict.conclusion)
-    return _record_decision(decision, EventKind.CORRECTED)
+
+    result = _record_decision(decision, EventKind.CORRECTED)
+    if result is DecisionResult.RECORDED and decision.status is Status.COMPLETED:
+        # The reconciler's role cannot write recalls, so this is a second transaction, under the console's role.
+        recall_if_withdrawn(job)
+    return result
 
 
 def _may_mark_delivered(job: ExportJob) -> bool:

@@ -61,7 +61,7 @@ class AttemptCase:
 
     `delivery` is the input of the proof rules. It is None if the attempt's contract cannot be read.
     `accepts_unproved_answer` says whether the partner's yes is enough to mark the export as delivered.
-    `other_files` are those that were seen under its name. A yes may be about one of them.
+    `other_files` are those that we saw under its name, or that they reported. A yes may be about one of them.
     `was_file_seen` says whether any file was, even one that looks like ours.
     `may_be_replaced` says whether its partner, its contract and the exports with its key allow a replacement.
     `refused_pair` is any refused replacement with its key, and its probable sender. This export may be neither.

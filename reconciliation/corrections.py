@@ -2,12 +2,22 @@
 
 Many partners cannot compute a checksum. Their word that they have the file is enough for a decision, provided
 that a file of that name can only be this attempt's. A file that only a replacement saw is not. A replacement whose
-rename was refused has left that name as it was, so it does not stand in the way.
+rename was refused has probably put nothing under that name, so it does not stand in the way.
 """
 
 from collections.abc import Iterable, Sequence
 
-from exports.delivery.evidence import Binding, Document, Evidence, Found, LaterCheck, NameTaken, Published, StatResult
+from exports.delivery.evidence import (
+    Binding,
+    Document,
+    Evidence,
+    Found,
+    LaterCheck,
+    NameTaken,
+    PartnerStatement,
+    Published,
+    StatResult,
+)
 from exports.delivery.facts import After, Before, Case, ExpectedFile, find_acknowledgments, is_same_file, read_facts
 from exports.delivery.proof_rules import Conclusion, evaluate_files
 from exports.delivery.renames import is_rename_refused
@@ -45,6 +55,7 @@ def list_other_files(seen: Sequence[StatResult], sent: ExpectedFile) -> list[Sta
 def list_seen_files(case: Case, related: Iterable[ExportJob]) -> list[StatResult]:
     """Return each file that an export or a replacement saw under its file's name, once it may have been published.
 
+    A size that the partner has reported counts too, or a vaguer yes would turn half a file into a delivery.
     `related` are the other exports with its delivery key, oldest first.
     """
     sent = case.files[0]
@@ -60,6 +71,8 @@ def list_seen_files(case: Case, related: Iterable[ExportJob]) -> list[StatResult
             checks += [file.after for file in record.files if file.final == sent.name]
         elif isinstance(record, LaterCheck | NameTaken) and sent.name in record.files:
             checks.append(record.files[sent.name])
+        elif isinstance(record, PartnerStatement) and record.size is not None:
+            checks.append(StatResult(found=Found.PRESENT, size=record.size))
     return [check for check in checks if check.found is Found.PRESENT]
 
 

@@ -263,7 +263,7 @@ def _find_doubt(answered: AttemptCase, yes: PartnerStatement) -> str:
     if may_be_another_exports(answered):
         return SHARED_NAME
     if not is_confirmed(answered.evidence, answered.sent, answered.other_files):
-        return "We saw another file under this name, or an incomplete one."
+        return "Another file was reported or seen under this name, or an incomplete one."
     # If not even the right checksum would be proof, something on record speaks against their yes.
     at_best = answered.with_records([yes.model_copy(update={"sha256": answered.sent.sha256})])
     return "" if at_best.proven_status is Status.COMPLETED else at_best.verdict.reason

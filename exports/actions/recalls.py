@@ -6,8 +6,9 @@ from django.db.models import Q
 from django.db.models.functions import Now
 
 from exports.actor_names import ActorKind
-from exports.models import CancellationRequest, Recall, RecallState
+from exports.models import CancellationRequest, ExportJob, Recall, RecallState
 from exports.models.decisions import MAX_RECALL_DELAY
+from exports.queries.withdrawals import find_withdrawals
 from exports.states import Status
 
 
@@ -20,14 +21,20 @@ def open_recall(request: CancellationRequest, *, is_mistake_report: bool, is_bul
     is_from_console = ActorKind.USER.matches(request.requested_by)
     sent_at = request.found_delivery_authorized_at
     is_recent = sent_at is not None and request.recorded_at - sent_at <= MAX_RECALL_DELAY
-    is_meant = not is_bulk or request.found_status == Status.OUTCOME_UNKNOWN
-    if is_recent or (is_from_console and is_meant):
+    is_unknown = request.found_status == Status.OUTCOME_UNKNOWN
+    if is_recent or is_unknown or (is_from_console and not is_bulk):
         Recall.objects.create(
             job_id=request.job_id,
             request_id=request.id,
             is_from_console=is_from_console,
             is_mistake_report=is_mistake_report,
         )
+
+
+def recall_if_withdrawn(job: ExportJob) -> None:
+    """Open a recall of a file that has turned up, for each request that withdraws its mailing and has none."""
+    for request in find_withdrawals([job.original_id]).filter(has_recall=False):
+        Recall.objects.get_or_create(job_id=job.id, request_id=request.id, defaults={"is_from_console": True})
 
 
 def match_bulk_recalls() -> Q:

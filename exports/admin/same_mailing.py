@@ -17,13 +17,14 @@ from exports.admin.base.forms import ActionForm, conditional, short_text
 from exports.admin.status_text import Badge, choose_badge
 from exports.contracts.contract import ContentTerms
 from exports.contracts.versions import read_contract
-from exports.models import ExportJob
+from exports.models import CancellationRequest, ExportJob
 from exports.queries.delivery_case import load_contract
-from exports.queries.evidence_text import find_contradiction, format_actor
+from exports.queries.evidence_text import find_contradiction, format_actor, quote
 from exports.queries.exports import as_uuid
 from exports.queries.history import History, load_histories, prefetch_attempts, prefetch_requests
 from exports.queries.holds import choose_shown_hold, list_holds
 from exports.queries.mailings import DROPPED, Mailing, Repeat, find_repeats
+from exports.queries.withdrawals import find_withdrawals
 from exports.states import TERMINAL, Status
 
 
@@ -123,6 +124,7 @@ def describe_other(mailing: Mailing, other: History, *, is_same_mailing: bool) -
     """Say what another export means for `mailing`, and claim no more than is known."""
     job = other.job
     partner = mailing.destination.name
+    withdrawal = find_withdrawals([job.original_id]).last()
     difference = ""
     if job.original_id != mailing.original_id:
         difference = _describe_difference(mailing, other)
@@ -141,16 +143,25 @@ def describe_other(mailing: Mailing, other: History, *, is_same_mailing: bool) -
         headline = f"This mailing to {partner} is already in progress."
     elif mailing.destination.traits.stores_files:
         headline = "This mailing has already been prepared for download."
+    elif withdrawal:
+        headline = f"This mailing was withdrawn, but {partner} may still have it."
     else:
         headline = f"{partner} already has this mailing."
     return format_html(
-        '<strong>{}</strong> See the export that was <a href="{}">started by {} at {}</a>. {}',
+        '<strong>{}</strong> See the export that was <a href="{}">started by {} at {}</a>. {} {}',
         headline,
         reverse("admin:exports_exportjob_change", args=[job.id]),
         format_actor(job.created_by),
         moment_tag(job.created_at),
         difference,
+        _say_who_withdrew(withdrawal) if withdrawal else "",
     )
+
+
+def _say_who_withdrew(request: CancellationRequest) -> str:
+    who = format_actor(request.requested_by)
+    when = moment_tag(request.recorded_at)
+    return format_html("That export was withdrawn by {} at {}{}.", who, when, quote(request.reason or ""))
 
 
 def _describe_same_people(mailing: Mailing, other: History) -> str:

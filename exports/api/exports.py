@@ -214,8 +214,9 @@ class ExportViewSet(ClientViewSet):
 
         The response contains the stored cancellation request and its outcome.
 
-        A request covers only this export. After `AlreadyEnded` or `TooLate`, read the export, and cancel its
-        `replacement_id` too, if it has one. Otherwise that replacement is still sent.
+        A request covers only this export. After `AlreadyEnded` or `TooLate`, read the original, and cancel its
+        `replacement_id` too, if it has one. Otherwise that replacement is still sent. The original is this export's
+        `replaces_job_id`, or else this export: a failed replacement does not name a later one.
         """
         job = self.find(job_id)
         body = self.read_body(CancellationBody)

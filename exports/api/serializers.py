@@ -35,7 +35,10 @@ MAX_REASON_LENGTH = 2_000
 MAX_LINE_LENGTH = 255
 EXPORT_ID = "7d3e3d0e-6a64-4c1e-9d59-3a9a3f0b5a11"
 DESTINATION_ID = "5b0c9f0e-0d0a-4f0c-8a56-1f6f1c1de5a2"
-_REPLACEMENT_HELP = "The export that now replaces this one. If all replacements have ended unsent, the newest of them."
+_REPLACEMENT_HELP = (
+    "The export that now replaces this one. If all replacements have ended unsent, the newest of them. "
+    "It is null for a replacement, even if a later one waits, so start from the original, its `replaces_job_id`."
+)
 
 
 def _one_of(values: type[StrEnum]) -> dict[str, Any]:

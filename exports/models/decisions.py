@@ -45,16 +45,17 @@ class RecallState(models.TextChoices):
 class Recall(models.Model):
     """The task of asking a partner to delete a file, because a request to cancel its export came too late.
 
-    It is opened in the transaction that records the request (invariant I9). A user closes it, once. It also lapses if
-    the export turns out to have delivered nothing, but stays open, because that outcome can be corrected.
+    It is opened in the transaction that records the request (invariant I9), or after a withdrawn failure is corrected
+    to delivered. A user closes it, once. It also lapses if the export turns out to have delivered nothing, but stays
+    open, because that outcome can be corrected.
     """
 
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
     request_id = models.UUIDField()
-    """The `CancellationRequest`."""
+    """The `CancellationRequest`. After a correction, it can be about another export with the same delivery key."""
     is_from_console = models.BooleanField()
-    """An API client gets the outcome in its response, so only a user's recall is listed under "Needs attention"."""
+    """Whether a user's request or correction opened it. Only then does it need attention: an API client was told."""
     is_mistake_report = models.BooleanField(db_default=False)
     """Whether the file had already gone when the user opened the form, so that they did not try to stop it."""
     state = models.TextField(choices=RecallState, db_default=RecallState.OPEN)

@@ -20,7 +20,6 @@ from exports.contracts.versions import prefetch_contracts, read_contract
 from exports.delivery.statements import find_current_statement
 from exports.models import (
     AttemptProgress,
-    CancellationRequest,
     ContactImport,
     Destination,
     DestinationContract,
@@ -41,6 +40,7 @@ from exports.queries.evidence_text import find_contradiction, is_unproved
 from exports.queries.exports import any_of, order_by_turn, visible_exports
 from exports.queries.history import History, load_histories
 from exports.queries.holds import ActiveHold, find_holds
+from exports.queries.withdrawals import load_withdrawals
 from exports.states import EventKind, Status
 from exports.support.dates import format_day
 
@@ -117,6 +117,7 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
     - Exports that are on hold because of a safety check.
     - Exports whose recorded outcome is contradicted by later delivery evidence.
     - Exports that a user cancelled too late, until someone has asked the partner to delete the file.
+    - Replacements of a withdrawn mailing, while they can be cancelled.
     - Exports that the partner may have twice, until someone has told them.
     """
     failures = find_open_failures(scope)
@@ -126,6 +127,7 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
         find_guarded(scope),
         ExportJob.objects.filter(id__in=list(find_disputes(scope))),
         ExportJob.objects.filter(id__in=_find_recalled(scope, limit)),
+        _find_withdrawn_replacements(scope),
         ExportJob.objects.filter(id__in=find_open_duplicates(scope, limit)),
     )
     queues = [order_by_turn(kind).values_list("id", flat=True)[:limit] for kind in kinds]
@@ -166,12 +168,20 @@ def find_guarded(scope: TenantScope) -> QuerySet[ExportJob]:
     return scope.narrow(guarded)
 
 
+def _find_withdrawn_replacements(scope: TenantScope) -> QuerySet[ExportJob]:
+    """Return the replacements that will send a withdrawn mailing, unless someone cancels them."""
+    cancellable = ExportJob.objects.filter(status__in=(Status.QUEUED, Status.RUNNING), stop_request_id=None)
+    replacements = scope.narrow(cancellable.filter(~_has_delivered_original(), replaces_job_id__isnull=False))
+    original_ids = [job.original_id for job in replacements.only("replaces_job_id")[:MAX_EXPORTS]]
+    return replacements.filter(replaces_job_id__in=load_withdrawals(original_ids))
+
+
 def _has_delivered_original() -> Exists:
     return Exists(ExportJob.objects.filter(id=OuterRef("replaces_job_id"), status=Status.COMPLETED))
 
 
 def _find_recalled(scope: TenantScope, limit: int) -> list[UUID]:
-    """Return the IDs of the exports for which `find_open_recall()` finds a request, if a user has made one."""
+    """Return the IDs of the exports for which `find_open_recall()` finds a recall that needs attention."""
     recalls = Recall.objects.filter(state=RecallState.OPEN, is_from_console=True)
     is_gone = Q(deleted_at__isnull=False) | Q(expires_at__lte=Now())
     unused = StoredFile.objects.never_downloaded().filter(is_gone, job_id=OuterRef("id"))
@@ -183,12 +193,12 @@ def _find_recalled(scope: TenantScope, limit: int) -> list[UUID]:
     return [job.id for job in jobs if job.id not in failures or not _has_delivered_nothing(failures[job.id])]
 
 
-def find_open_recall(history: History) -> CancellationRequest | None:
-    """Return the latest request to cancel for which the partner must still be asked to delete the file."""
+def find_open_recall(history: History) -> Recall | None:
+    """Return the latest recall for which the partner must still be asked to delete the file."""
     recalls = [recall for recall in history.recalls if recall.state == RecallState.OPEN]
     if not recalls or _has_delivered_nothing(history):
         return None
-    return history.find_cancellation(recalls[-1].request_id)
+    return recalls[-1]
 
 
 def _has_delivered_nothing(history: History) -> bool:

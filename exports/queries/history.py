@@ -412,10 +412,12 @@ def _find_file(history: History, scans: Iterable[RewindScan]) -> str | None:
 
 
 def _load_recalls(histories: Iterable[History]) -> dict[UUID, list[Recall]]:
-    """Return the recalls by export ID. Usually no request came too late, and then this takes no query."""
+    """Return the recalls by export ID. Without a late request or a correction, this takes no query."""
     ids = []
     for history in histories:
-        ids += [request.job_id for request in history.cancellations if request.outcome == CancellationOutcome.TOO_LATE]
+        has_late_request = any(request.outcome == CancellationOutcome.TOO_LATE for request in history.cancellations)
+        if has_late_request or history.find_event(EventKind.CORRECTED):
+            ids.append(history.job.id)
     return _group_by_job(Recall.objects.filter(job_id__in=ids), "id")
 
 

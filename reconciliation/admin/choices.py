@@ -181,7 +181,7 @@ def _list_doubts_about_yes(case: AttemptCase, outcome: Status | None, *, may_dec
     if case.verdict.reason != UNPROVEN.reason:
         yield case.verdict.reason
     # A correction has ruled this out.
-    if case.job.status == Status.OUTCOME_UNKNOWN and case.shares_its_name and not case.is_probable_sender:
+    if case.job.status == Status.OUTCOME_UNKNOWN and case.shares_its_name:
         yield SHARED_NAME
 
     if case.accepts_unproved_answer and not is_confirmed(case.evidence, case.sent, case.other_files):
@@ -195,7 +195,7 @@ def _describe_other_file(case: AttemptCase) -> str:
     if any(other.size == case.sent.size for other in case.other_files):
         return "A file of this name and size was seen with other content. Ask for the SHA-256 of their copy."
     return (
-        f"A file of this name was seen with {case.other_files[-1].size:,} bytes instead of {case.sent.size:,}, "
+        f"A file was reported or seen with {case.other_files[-1].size:,} bytes instead of {case.sent.size:,}, "
         "so a yes may be about another file, or an incomplete one. Ask for the size of their copy."
     )
 

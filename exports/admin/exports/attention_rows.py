@@ -12,6 +12,7 @@ from django.urls import reverse
 from exports.admin.base.colleagues import advise
 from exports.admin.base.formats import counted
 from exports.admin.base.views import AttentionItem, NamedExport
+from exports.admin.exports.banner.phrases import WITHDRAWN
 from exports.admin.exports.banner.story import tell_story
 from exports.admin.exports.bulk import BULK_ACTION_TYPES
 from exports.admin.exports.bulk_replace import is_replacement_advised
@@ -110,6 +111,8 @@ def _describe_export(steps: NextSteps) -> AttentionItem:
     if situation.history.name:
         subject = f"{situation.history.name} · {subject}"
     summary = tell_story(situation).brief
+    if situation.withdrawal and situation.unwanted_replacement is situation:
+        summary = f"{WITHDRAWN} This replacement can still send it."
     if situation.is_made_up_for:
         summary = f"{summary.rstrip('.')}. Another export has the same selection."
     if situation.replacement_cancellation:

@@ -174,7 +174,7 @@ def _find_better_step(situation: Situation) -> Omission:
     """Say why an export should not be sent again."""
     if situation.is_given_up:
         return Omission(bulk_action.GIVEN_UP, "It was dismissed")
-    if situation.late_cancellation or situation.recall:
+    if situation.withdrawal or situation.recall:
         return Omission(bulk_action.CANCELLED_TOO_LATE, "Someone tried to cancel it")
     if situation.disputed_failure:
         return Omission(bulk_action.DISPUTED, "It may have arrived after all")

@@ -166,7 +166,7 @@ class NextSteps:
             return None
 
         # Marking the original as delivered stops the replacement, and settles the record in the same step.
-        if situation.original.has_clear_yes and not situation.late_cancellation:
+        if situation.original.has_clear_yes and not situation.withdrawal:
             marking = self._advise_on_unknown(situation.original)
             if marking.step:
                 return marking
@@ -217,7 +217,7 @@ class NextSteps:
     def _advise_on_delivered(self) -> Advice:
         if self.situation.is_disputed:
             return Advice(Task.ASK_ABOUT_DISPUTE)
-        if download := self.offer("file"):
+        if not self.situation.withdrawal and (download := self.offer("file")):
             return Advice(Task.DOWNLOAD, download)
         return Advice(Task.NOTHING)
 
@@ -251,7 +251,7 @@ class NextSteps:
         situation = self.situation
         if situation.job.destination.archived_at:
             return self._advise_dismissal(Task.DISMISS_ARCHIVED)
-        if situation.late_cancellation:
+        if situation.withdrawal:
             return self._advise_dismissal(Task.DISMISS_CANCELLED)
         if situation.found_file and not situation.may_have_left_a_part:
             return self._advise_dismissal(Task.DISMISS_FOUND)
@@ -365,7 +365,7 @@ class NextSteps:
             self._must_ask_first
             or self.situation.unknown_export
             or self.situation.name_conflict
-            or self.situation.late_cancellation
+            or self.situation.withdrawal
         )
         if remedy and is_in_doubt and may(self.request, *remedy.permissions):
             steps.append(StepLink(remedy.label, remedy.url))

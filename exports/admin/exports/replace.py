@@ -169,7 +169,7 @@ class ReplaceView(ExportAction):
 
     def read_state(self) -> object:
         conflict = self.situation.name_conflict
-        cancellation = self.situation.late_cancellation or self.situation.replacement_cancellation
+        cancellation = self.situation.withdrawal or self.situation.replacement_cancellation
         return self.situation.is_given_up, conflict and conflict.blocked.job.id, cancellation and cancellation.id
 
     def get_form(self, _form_class: object = None) -> ReplaceForm:
@@ -194,7 +194,7 @@ class ReplaceView(ExportAction):
         situation = self.situation
         is_unanswered = any(find_partner_answer(delivery.history) is None for delivery in situation.unproved_deliveries)
         return super().get_context_data(**kwargs) | {
-            "is_risky": situation.may_have_arrived or situation.name_conflict or situation.late_cancellation,
+            "is_risky": situation.may_have_arrived or situation.name_conflict or situation.withdrawal,
             "form_title": "If you cannot wait for their answer" if is_unanswered else "",
             "description": list(_describe_replacement(situation)),
             "wait": describe_waits([self.record.destination]).get(self.record.destination),

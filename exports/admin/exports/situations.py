@@ -44,6 +44,7 @@ from exports.queries.holds import ActiveHold, ask_policy, choose_shown_hold, lis
 from exports.queries.mailings import DROPPED, Mailing, Repeat, build_mailing, find_other_exports
 from exports.queries.refused_replacements import RefusedPair, find_refused_pair
 from exports.queries.replacements import find_proven_unsent, find_rewound
+from exports.queries.withdrawals import load_withdrawals
 from exports.states import REPLACEABLE_FAILURES, UNDELIVERED, CancellationOutcome, EventKind, FailureReason, Status
 
 
@@ -67,6 +68,7 @@ class Situation:
         status_badge: The badge of its status alone. Pages show `badge`.
         holds: What keeps it waiting, narrowest first.
         same_key: The original and its replacements, oldest first. This export is one of them.
+        withdrawal: The latest request that withdraws its mailing; see `exports.queries.withdrawals`.
         refusal: Why the partner or its contract allows no replacement, although the status does.
         may_have_arrived: Whether nothing proves that no file with its delivery key was sent.
         is_rewound: Whether a database rewind may have lost the record of such a file.
@@ -83,6 +85,7 @@ class Situation:
     status_badge: Badge
     holds: list[ActiveHold]
     same_key: list["Situation"] = field(repr=False)
+    withdrawal: CancellationRequest | None
     refusal: str = ""
     may_have_arrived: bool = True
     is_rewound: bool = False
@@ -200,23 +203,11 @@ class Situation:
     @property
     def recall(self) -> CancellationRequest | None:
         """The request to cancel that came too late, as long as the partner must be asked to delete the file."""
-        return find_open_recall(self.history)
-
-    @property
-    def late_cancellation(self) -> CancellationRequest | None:
-        """The latest attempt to cancel an export with this delivery key, unless someone has replaced it since.
-
-        It counts if it opened a recall, or if it found the export failed. Either way, the mailing is withdrawn.
-        """
-        requests: list[CancellationRequest] = []
-        for situation in self.same_key:
-            history = situation.history
-            requests += filter(None, (history.find_cancellation(recall.request_id) for recall in history.recalls))
-            requests += [request for request in history.cancellations if request.found_status == Status.FAILED]
-        latest = max(requests, key=lambda request: request.recorded_at, default=None)
-        if latest and latest.recorded_at > self.same_key[-1].job.created_at:
-            return latest
-        return None
+        recall = find_open_recall(self.history)
+        if recall is None:
+            return None
+        requests = (other.history.find_cancellation(recall.request_id) for other in self.same_key)
+        return next(filter(None, requests), None)
 
     @property
     def replacement_cancellation(self) -> CancellationRequest | None:
@@ -362,7 +353,7 @@ class Situation:
         replacement = self.stoppable_replacement
         if replacement is None or self.original.job.status == Status.COMPLETED:  # It then stops by itself (I8).
             return None
-        if self.late_cancellation:
+        if self.withdrawal:
             return replacement
         for earlier in self.same_key[:-1]:
             since = [event for event in earlier.history.late_events if event.recorded_at > replacement.job.created_at]
@@ -472,13 +463,15 @@ def load_situations(jobs: Sequence[ExportJob]) -> list[Situation]:
     prefetch_decisions(histories.values())
     prefetch_contract_terms(histories.values())
     holds_by_job = list_holds(history.job for history in histories.values())
+    withdrawals = load_withdrawals({history.job.original_id for history in histories.values() if history.cancellations})
 
     situations = {}
     by_original: dict[UUID, list[Situation]] = defaultdict(list)
     for job_id, history in histories.items():
         holds = holds_by_job.get(job_id, [])
         same_key = by_original[history.job.original_id]
-        situations[job_id] = Situation(history, choose_badge(history, choose_shown_hold(holds)), holds, same_key)
+        badge = choose_badge(history, choose_shown_hold(holds))
+        situations[job_id] = Situation(history, badge, holds, same_key, withdrawals.get(history.job.original_id))
         same_key.append(situations[job_id])
 
     unsettled = []

@@ -136,6 +136,7 @@ def test_schedule_that_starts_no_export_needs_no_attention(
 
 def test_approval_ignores_a_disabled_schedule(german_partner: GermanPartner, ida: RoleClient) -> None:
     add_schedule(ida, IN_BERLIN | {"is_on": ""})
+    assert "Saved the schedule." in text_of(ida.get(LIST))
 
     assert "schedule" not in text_of(ida.get(propose(german_partner, WITH_CODE)))
 

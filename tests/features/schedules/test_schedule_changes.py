@@ -288,7 +288,7 @@ def test_used_form_adds_no_second_schedule(shop: LetterShop, ann: RoleClient, ra
     run_job("exports.start_scheduled")
     run_queued_exports(shop.worker)
 
-    assert find_link(refused, "Open the schedule to change it") == saved.url
+    assert find_link(refused, "Open the schedule to change it") == saved["Location"]
     assert list(shop.read_files()) == ["contacts-1.csv"]
 
 

@@ -11,7 +11,6 @@ from django.urls import reverse
 from django.utils import timezone
 from pysequoia import Tsk
 
-from exports.admin.attention import MAX_EXPORT_ROWS
 from exports.choices import HoldCause, ListKind, Operator
 from exports.contacts.search import forget_counts
 from exports.contracts.versions import forget_contracts
@@ -132,6 +131,10 @@ def add_late_cancellation(partner: Destination) -> None:
     transitions.cancel(job)
 
 
+def add_withdrawn_replacement(partner: Destination) -> None:
+    situations.cancel(situations.add_replacement(ExportFactory.create(destination=partner, failed=True)))
+
+
 def add_disputed_delivery(partner: Destination) -> None:
     job = ExportFactory.create(destination=partner, completed=True)
     transitions.append_evidence(job, Acknowledged(binding=Binding.ATTEMPT, accepted=False))
@@ -216,6 +219,7 @@ STATES = (
     ),
     State(lambda partner: situations.refuse_replacement(situations.unknown(partner)), "Reconcile the original"),
     State(add_late_cancellation, "Too late to cancel"),
+    State(add_withdrawn_replacement, "This replacement can still send it"),
     State(add_disputed_delivery, "rejected the file"),
     State(late("schedules"), "Schedule late Partner No process"),
     State(add_missed_run, "to start an export to catch up", ADMINISTRATOR),
@@ -281,7 +285,8 @@ def read_attention(web_client: RoleClient) -> str:
 
 def test_queries_do_not_grow_with_organizations_or_partners(monkeypatch: pytest.MonkeyPatch) -> None:
     # Otherwise, the overview would advise on other kinds of export once the organizations take turns.
-    monkeypatch.setattr("exports.admin.overview.MAX_ITEMS", MAX_EXPORT_ROWS)
+    monkeypatch.setattr("exports.admin.overview.MAX_ITEMS", MANY * len(STATES))
+    monkeypatch.setattr("exports.admin.attention.MAX_EXPORT_ROWS", MANY * len(STATES))
     add_organization()
     with_one = count_queries()
     for _ in range(MANY - 1):

@@ -162,7 +162,7 @@ def test_run_again_keeps_the_start_of_a_cancelled_export(german_partner: GermanP
     cancelled = german_partner.create(not_before=TOMORROW.isoformat())
     submit_form(operator, f"{EXPORTS}{cancelled.id}/cancel/", reason="Wrong name")
 
-    submit_form(operator, operator.get(f"{EXPORTS}{cancelled.id}/again/").url, confirmed="yes")
+    submit_form(operator, operator.get(f"{EXPORTS}{cancelled.id}/again/")["Location"], confirmed="yes")
     again = german_partner.run(ExportJob.objects.exclude(id=cancelled.id).get())
 
     assert Hold.objects.get(job_id=again.id).until == TOMORROW

@@ -654,7 +654,7 @@ def test_advice_on_a_renamed_consent_column_lets_its_opt_outs_arrive(make_office
 
     [failure] = office.list_problems()
     failure_text = text_of(user.get(f"/admin/imports/{failure.id}/"))
-    review = user.post(f"/admin/imports/syncs/{failure.sync_id}/run/", {"review": "yes"}).url
+    review = user.post(f"/admin/imports/syncs/{failure.sync_id}/run/", {"review": "yes"})["Location"]
     run_imports()
     submit_form(user, f"{review}mapping/")
     run_imports()

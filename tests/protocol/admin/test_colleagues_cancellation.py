@@ -1,6 +1,7 @@
 """A colleague's cancellation counts wherever we would send more: a replacement, a control file, or a lost export."""
 
 from typing import Any
+from uuid import uuid4
 
 import pytest
 
@@ -17,7 +18,7 @@ from reconciliation.polling import poll_due_destinations
 from tests.support import situations, transitions
 from tests.support.console.banners import fetch_banner, give_answer, read_banner, read_choice
 from tests.support.console.pages import EXPORTS, fields_of, run_bulk_actions, sign_in_as, submit_form, text_of
-from tests.support.factories import ExportFactory, RecipientFactory
+from tests.support.factories import ApiTestClientFactory, ExportFactory, RecipientFactory
 from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient, run_as
 
@@ -179,6 +180,17 @@ def test_cancellation_by_filter_after_a_weekend_stops_the_control_file(office: O
     planned = office.operator.post(f"{EXPORTS}many/?kind=cancel&matching=yes", {"status": Status.OUTCOME_UNKNOWN})
     submit_form(office.operator, planned["Location"])
     run_bulk_actions()
+
+    office.report_missing_control_file(job)
+
+    assert office.poll() == []
+
+
+def test_request_of_an_api_client_after_a_weekend_stops_the_control_file(office: Office) -> None:
+    job = office.send_data_file()
+    transitions.backdate_authorization(job, 3 * 86_400)
+    crm = ApiTestClientFactory.create(tenants=[job.tenant], scopes=["view", "cancel"])
+    assert crm.post({"request_id": str(uuid4())}, f"{job.id}/cancellation-requests/").json()["outcome"] == "TooLate"
 
     office.report_missing_control_file(job)
 

@@ -7,7 +7,7 @@ import pytest
 from exports.admin.exports.urls import export_url
 from exports.models import AuditEntry, CancellationRequest, Destination, ExportJob, Recall, Tenant
 from exports.states import FailureReason, Status
-from tests.support import decisions, transitions
+from tests.support import decisions, situations, transitions
 from tests.support.console.banners import read_banner
 from tests.support.console.pages import (
     EXPORTS,
@@ -120,6 +120,19 @@ def test_mistake_leads_to_the_advice_at_any_age(operator: RoleClient, printer: D
     assert "Ask Minster Print (Pia, 0113 496 0000) to delete" in read_banner(page)
     assert "tried to cancel" not in text_of(page)
     assert set(list_export_ids(operator, ATTENTION)) == {str(job.id)}
+
+
+@pytest.mark.usefixtures("a_day_has_passed")
+def test_request_of_an_api_client_withdraws_an_unknown_outcome_of_any_age(
+    operator: RoleClient, printer: Destination
+) -> None:
+    job = situations.unknown(printer)
+    transitions.cancel(job, "client:crm")
+    assert banner(operator, job).startswith(TOO_LATE)
+
+    situations.mark_as_not_delivered(situations.save_no(job))
+
+    assert list(find_suggested(operator.get(ATTENTION))) == ["Dismiss"]
 
 
 @pytest.mark.usefixtures("a_day_has_passed")

@@ -11,6 +11,7 @@ from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import ReplacementRefused
+from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import Acknowledged, Binding, Found, LaterCheck, PartnerStatement, StatResult
 from exports.delivery.proof_rules import Conclusion
 from exports.models import ExportAttemptEvent, ExportJob
@@ -18,13 +19,15 @@ from exports.operations.pruning import remove_expired
 from exports.queue.replacements import OVERWRITES_CONTROL_FILES
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import DecisionResult, evaluate_for_user
-from tests.support import decisions, transitions
-from tests.support.console.banners import read_choice
-from tests.support.console.pages import EXPORTS, sign_in_as, submit_form, text_of
+from reconciliation.polling import poll_due_destinations
+from tests.support import decisions, situations, transitions
+from tests.support.console.banners import give_answer, read_choice
+from tests.support.console.pages import EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries
 from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
 from tests.support.queries import get_file_hash, reload
+from tests.support.rewinds import finish_review, rewind_database
 from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
 
@@ -183,7 +186,75 @@ def test_correction_without_a_checksum_needs_a_yes_that_differs_in_nothing() -> 
 
     for attribute, value in flaws:
         assert correct_by_name_and_size(job, **{attribute: value}) is DecisionResult.NOT_PROVED, attribute
-    assert correct_by_name_and_size(job, name=None, size=None) is DecisionResult.RECORDED
+    assert correct_by_name_and_size(job, name=None, size=None) is DecisionResult.NOT_PROVED, "They reported 1 byte."
+    assert correct_by_name_and_size(job, name=None) is DecisionResult.RECORDED
+
+
+def test_bare_yes_does_not_correct_a_file_that_they_reported_incomplete(series: ExportSeries) -> None:
+    job = situations.save_yes(situations.denied(series.recipient.destination), size=12)
+    staff = sign_in_as(STAFF, job.tenant)
+    url = export_url(job.id, "correct")
+
+    give_answer(staff, url, statement="received", evidence_ref="Pia again", size="")
+
+    assert reload(job).status == Status.FAILED
+    assert "with 12 bytes instead of 25" in read_choice(staff.get(url), "received").warnings
+
+    give_answer(staff, url, statement="received", evidence_ref="Pia has checked", size="25")
+
+    assert reload(job).status == Status.COMPLETED
+
+
+def test_reconciliation_warns_of_the_size_that_they_reported_earlier(series: ExportSeries) -> None:
+    job = situations.save_yes(situations.save_yes(situations.unknown(series.recipient.destination), size=12))
+
+    choice = read_choice(sign_in_as(STAFF, job.tenant).get(export_url(job.id, "reconcile")), "received")
+
+    assert choice.button == "Mark as delivered"
+    assert "with 12 bytes instead of 25" in choice.warnings
+
+
+@pytest.mark.parametrize("flaw", [{"size": 12}, {"lacks_control_files": True}])
+def test_incomplete_delivery_can_be_replaced_as_the_guide_says(series: ExportSeries, flaw: dict[str, object]) -> None:
+    series.change_contract(control_files=[{"suffix": ".fin"}])
+    job = situations.save_yes(situations.denied(series.recipient.destination), **flaw)
+    operator = sign_in_as("Export operators", job.tenant)
+
+    submit_form(
+        sign_in_as(APPROVERS, job.tenant),
+        export_url(job.id, "replace"),
+        send_again="on",
+        deduplicates="no",
+        reason="They have deleted it unused",
+    )
+    replacement = situations.its_replacement(job)
+    operator.post(export_url(replacement.id, "send_now"))
+    series.deliver(replacement)
+    assert "No need" in text_of(operator.get(export_url(job.id)))
+    operator.post(export_url(job.id, "sent_twice"), {"state": "NotNeeded"})
+    submit_form(operator, export_url(job.id, "dismiss"), reason="It was replaced")
+
+    assert series.recipient.list_files() == [job.expected_file_name, f"{job.expected_file_name}.fin"]
+    assert series.recipient.has_authorized_file(replacement)
+    assert list_export_ids(operator, "/admin/attention/") == []
+
+
+@pytest.mark.parametrize("is_restored", [False, True], ids=["no control file", "no checksum after a restore"])
+def test_dispute_that_their_answer_cannot_settle_can_be_dismissed(series: ExportSeries, *, is_restored: bool) -> None:
+    series.change_contract(control_files=[{"suffix": ".fin"}])
+    job = situations.denied(series.recipient.destination)
+    if is_restored:
+        rewind_database()
+        run_as("acknowledger", poll_due_destinations)
+        assert finish_review(sign_in_as("Export administrators", job.tenant)).status_code == 302
+    situations.save_yes(job, lacks_control_files=not is_restored)
+    operator = sign_in_as("Export operators", job.tenant)
+    assert str(job.id) in list_export_ids(operator, "/admin/attention/")
+
+    submit_form(operator, export_url(job.id, "dismiss"), reason="They use the file that they have")
+
+    assert list_export_ids(operator, "/admin/attention/") == []
+    assert "Disputed" in text_of(operator.get(export_url(job.id)))
 
 
 @pytest.mark.parametrize("point", ["build.before", "authorize.after"])

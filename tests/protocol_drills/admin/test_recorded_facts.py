@@ -237,7 +237,7 @@ def test_yes_about_an_incomplete_upload_is_doubted_and_corrects_nothing(
     intent = transitions.about_to_publish(job).model_copy(update={"directly": True})
     check = LaterCheck(files={str(job.expected_file_name): StatResult(found=Found.PRESENT, size=3)})
     job = transitions.finish(job, Status.OUTCOME_UNKNOWN, evidence=[intent, check])
-    warning = "A file of this name was seen with 3 bytes"
+    warning = "A file was reported or seen with 3 bytes"
 
     assert warning in read(staff, job, "reconcile")
     assert warning in text_of(submit_form(staff, export_url(job.id, "reconcile"), **YES, preview="yes"))

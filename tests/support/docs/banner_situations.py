@@ -616,6 +616,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "They also say that it arrived": [unknown, add_replacement, report_mistake, save_yes],
         "It was cancelled too late, and has been replaced since": [refused, cancel, give_up, add_replacement],
         "It was cancelled too late, and they deny it": [unknown, cancel, save_no, mark_as_not_delivered],
+        "A withdrawn failure was corrected to delivered": [denied, cancel_by_api, correct_to_delivered],
         "It was cancelled too late, and their server acknowledges it": [
             unknown,
             cancel,
@@ -694,6 +695,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It has expired": [stored, let_expire],
         "A download failed": [partial(download, failed=True)],
         "A download was a mistake": [stored, report_mistake],
+        "Its recipient was asked not to use it": [stored, report_mistake, ask_to_delete],
         "That file has expired unused": [stored, report_mistake, let_expire],
         "That file has expired after its download": [stored, fetch, report_mistake, let_expire],
     },

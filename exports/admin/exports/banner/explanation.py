@@ -7,7 +7,13 @@ from django.urls import reverse
 from django.utils.html import format_html
 
 from exports.admin.base.formats import moment_tag
-from exports.admin.exports.banner.phrases import NO_LONGER_PROVED, join_sentences, say_who, say_who_tried_to_cancel
+from exports.admin.exports.banner.phrases import (
+    NO_LONGER_PROVED,
+    WITHDRAWN,
+    join_sentences,
+    say_who,
+    say_who_tried_to_cancel,
+)
 from exports.admin.exports.news import (
     find_decision,
     find_latest_news,
@@ -158,11 +164,10 @@ def list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> 
     if situation.open_duplicate or situation.closed_duplicate:
         return
     yield from _describe_replacement(situation, is_cause_told=is_cause_told)
+    if situation.withdrawal and not situation.recall:  # The story of a recall names its request.
+        yield WITHDRAWN
+        yield say_who_tried_to_cancel(situation, situation.withdrawal)
     may_be_undelivered = situation.is_undelivered or job.status == Status.OUTCOME_UNKNOWN
-    request = situation.late_cancellation
-    was_recalled = request is not None and situation.history.has_recall(request)
-    if request and not situation.recall and (may_be_undelivered or not was_recalled):
-        yield say_who_tried_to_cancel(situation, request)
     if not may_be_undelivered:
         if situation.is_dismissed:
             yield "This warning was dismissed."

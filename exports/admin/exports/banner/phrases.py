@@ -18,6 +18,7 @@ MAX_COUNTDOWN_SECONDS: Final = 300
 NO_LONGER_PROVED: Final = "Our records no longer show that nothing was delivered."
 PROBABLY_EARLIER: Final = "If they have a file of this name, it is probably the earlier one."
 REPLACEMENT_REFUSED: Final = f"Their server refused this replacement. {PROBABLY_EARLIER}"
+WITHDRAWN: Final = "This mailing was withdrawn."
 REPEAT_DELETED_CHANGES: Final = "If you ask them, record that on the export's page, so that its changes are repeated."
 
 

@@ -194,7 +194,7 @@ def _tell_stored(situation: Situation) -> Story:
             why = "Someone in this file has objected since it was built."
             return Story("It cannot be downloaded", (why,), why)
         case status_text.READY:
-            return Story("Ready to download", (offer,), offer)
+            return Story("Not downloaded" if situation.withdrawal else "Ready to download", (offer,), offer)
         case status_text.POSSIBLY_DOWNLOADED:
             why = "A restore or failover may have lost the record. So the file counts as received."
             return Story(f"Possibly downloaded by {recipient}", (why,), why)
@@ -222,7 +222,7 @@ def _tell_too_late(situation: Situation, request: CancellationRequest) -> Story:
             fate = "may have arrived"
 
     # Someone may think of replacing a failed export, and must know the reason.
-    if situation.history.is_mistake_report(request) or job.status == Status.FAILED:
+    if situation.history.is_mistake_report(request) or Status.FAILED in {job.status, request.found_status}:
         why = say_who_tried_to_cancel(situation, request)
     else:
         requester = format_actor(request.requested_by)
@@ -370,8 +370,10 @@ def describe_unproved_delivery(delivery: Situation, *, is_only_export: bool) -> 
         yield from filter(None, _tell_disputed(history).why)
         return
 
-    if history.is_rename_refused:  # "File exists" speaks against a denial of an earlier file.
+    if history.is_rename_refused:  # That speaks against a denial of an earlier file, whatever the server says.
         yield evidence_text.find_cause(history)
+        if any(other.job.created_at < delivery.job.created_at for other in delivery.other_deliveries):
+            yield "So they probably have the earlier file."
     answer = evidence_text.find_partner_answer(history)
     news = describe_news(answer, history) if answer else None
     yield news.sentence if news else "No answer from them is recorded."

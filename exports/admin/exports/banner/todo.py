@@ -88,7 +88,7 @@ def write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch pe
             identity = situation.hold.changed_identity if situation.hold else ""
             deed = f"review the new {identity}" if identity else "check the connection details"
             return Todo(_assign(steps, deed), buttons)
-        case Task.CANCEL_REPLACEMENT if situation.late_cancellation:
+        case Task.CANCEL_REPLACEMENT if situation.withdrawal:
             opening = "The first file was not meant to be sent, so"
             return Todo(_assign(steps, "cancel the replacement", opening), buttons)
         case Task.CANCEL_REPLACEMENT:

@@ -62,7 +62,7 @@ class DownloadView(ExportAction):
         # Ask now. A download leaves the browser on the page that started it, which must not be the prompt.
         if REFRESH_HEADER not in self.request.headers:
             require_reauthentication(self.request)
-        return self.render()
+        return self.render(is_withdrawn=self.situation.withdrawal is not None)
 
     def act(self, _form: Form) -> Any:
         """Record a download, and stream the file."""
