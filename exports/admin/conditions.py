@@ -9,8 +9,9 @@ from typing import Any, Final, NamedTuple
 
 from django import forms
 from django.db import OperationalError
-from django.http import QueryDict
+from django.http import HttpRequest, QueryDict
 
+from exports.admin.base.access import may
 from exports.admin.base.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset, sort_fields
 from exports.admin.contract_text import describe_preference, join_values
 from exports.choices import FieldType, Operator
@@ -33,8 +34,9 @@ from exports.contacts.conditions import (
 )
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID
+from exports.errors import SelectionError
 from exports.files.conditions import Fields, compose_entry
-from exports.files.exclusions import check_tags
+from exports.files.exclusions import check_tags, describe_idle_exclusions, describe_joined_values
 from exports.models import ContactField, IdentifierList
 from exports.queries.contacts import count_empty_values
 
@@ -82,11 +84,15 @@ class ConditionForm(RowForm):
     def to_row(self) -> Row:
         row = super().to_row()
         del row["group"]
-        values = [row.pop("value")]
-        if row["operator"] in WITH_SEVERAL_VALUES:
-            with suppress(csv.Error):  # the unsplit text then fails validation
-                values = next(csv.reader(values, skipinitialspace=True))
-        return row | {"values": [value.strip() for value in values if value.strip()]}
+        text = row.pop("value")
+        return row | {"values": _split_values(text, row["operator"])}
+
+    @property
+    def shown_condition(self) -> Condition:
+        """The comparison that the inputs show, whether or not the form is bound. It may be invalid."""
+        operator = self["operator"].value()
+        values = _split_values(self["value"].value() or "", operator)
+        return Condition.model_construct(field=self["field"].value(), operator=operator, values=tuple(values))
 
     @property
     def excludes_empty(self) -> bool:
@@ -203,6 +209,10 @@ class GroupingFormSet(RowFormSet):
                 counted.append(warning._replace(contact_count=count))
         return counted
 
+    def list_joined_values(self) -> list[str]:
+        conditions = [form.shown_condition for form in self]
+        return list(describe_joined_values(conditions, self.form_kwargs["contact_fields"]))
+
     @property
     def rows(self) -> list[Row]:
         self.check_complete()
@@ -251,6 +261,14 @@ def _find_list_names(fields: Fields) -> dict[str, list[str]]:
     return names_by_key
 
 
+def _split_values(text: str, operator: str) -> list[str]:
+    values = [text]
+    if operator in WITH_SEVERAL_VALUES:
+        with suppress(csv.Error):  # the unsplit text then fails validation
+            values = next(csv.reader(values, skipinitialspace=True))
+    return [value.strip() for value in values if value.strip()]
+
+
 def _get_group(form: RowForm) -> str:
     return form["group"].value() or ""
 
@@ -274,6 +292,18 @@ def _nest(rows: Iterable[_FlatRow]) -> list[Row]:
 ConditionFormSet = make_formset(ConditionForm, MAX_CONDITIONS, GroupingFormSet)
 AudienceConditionFormSet = make_formset(AudienceConditionForm, MAX_CONDITIONS, GroupingFormSet)
 ContractConditionFormSet = make_formset(ContractConditionForm, MAX_CONDITIONS, GroupingFormSet)
+
+
+def list_idle_exclusions(request: HttpRequest, entries: Iterable[FilterEntry], fields: Fields) -> list[str]:
+    """Return the warnings about conditions that leave nobody out, if the user may view contacts."""
+    if not may(request, "view_contact"):
+        return []
+    try:
+        return list(describe_idle_exclusions(entries, fields))
+    except SelectionError:  # No file is built under an invalid condition.
+        return []
+    except OperationalError:
+        return ["Whether each exclusion matches a contact could not be checked in time."]
 
 
 def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Field]:

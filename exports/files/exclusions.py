@@ -1,5 +1,6 @@
 """Finds the conditions that are meant to leave contacts out, but leave nobody out because of how they are spelled."""
 
+import re
 from collections.abc import Iterable, Iterator
 from typing import Final
 
@@ -16,7 +17,7 @@ from exports.sql import execute
 
 MAX_NAMED_VALUES: Final = 5
 
-_EXCLUDING: Final = (Operator.IS_NOT, Operator.NONE_OF, Operator.HAS_NONE)
+_EXCLUDING: Final = (Operator.IS_NOT, Operator.NONE_OF, Operator.HAS_NONE, Operator.NOT_CONTAINS)
 _SAMPLE: Final = sql.SQL("""
 SELECT {value} FROM contacts contact
 WHERE tenant_id = {tenant} AND external_id IS NOT NULL AND {predicate} LIMIT 200""")
@@ -38,6 +39,27 @@ def describe_idle_exclusions(entries: Iterable[FilterEntry], fields: Fields) -> 
             yield f"No contact has {named} in {fields[condition.field].label}, so nobody is left out for that."
 
 
+def describe_joined_values(entries: Iterable[FilterEntry], fields: Fields) -> Iterator[str]:
+    """Yield a note for each exclusion whose only value may be meant as several, such as "10115 20457".
+
+    No contact is read, so anyone may see the notes. They are not errors, because "New York" is one value.
+    """
+    for condition in walk(entries):
+        if condition.field not in fields or len(condition.values) != 1:
+            continue
+        (text,) = condition.values
+        match condition.operator:
+            case Operator.NONE_OF if re.search(r"[\s,;]", text):
+                step = "separate them with commas, outside any quotes"
+            case Operator.IS_NOT if re.search(r"[,;]", text):
+                step = "use “is none of”"
+            case Operator.NOT_CONTAINS if re.search(r"[,;]", text):
+                step = "add a condition for each"
+            case _:
+                continue
+        yield f"{fields[condition.field].label}: “{text}” counts as one value. To leave out several, {step}."
+
+
 def check_tags(entries: Iterable[FilterEntry], fields: Fields) -> None:
     """Raise SelectionError for a new condition that has several tags as one value, which an import would have split."""
     for condition in walk(entries):
@@ -54,6 +76,10 @@ def check_tags(entries: Iterable[FilterEntry], fields: Fields) -> None:
 def _find_unknown(condition: Condition, fields: Fields) -> list[str]:
     """Return the condition's values that no contact has. Reading stops once each has been seen, usually early."""
     field = get_field(condition.field, fields)
+    if condition.operator is Operator.NOT_CONTAINS:
+        containing = Condition(field=field.key, operator=Operator.CONTAINS, values=condition.values)
+        return [] if _sample_values(containing, fields) else list(condition.values)
+
     is_tags = field.type == FieldType.TAGS
     if is_tags:
         operator = Operator.HAS_ANY
@@ -64,10 +90,9 @@ def _find_unknown(condition: Condition, fields: Fields) -> list[str]:
 
     unknown = {text: list_operands(text, operator, field) for text in condition.values}
     while unknown:
-        predicate = compose_entry(Condition(field=field.key, operator=operator, values=tuple(unknown)), fields)
-        query = _SAMPLE.format(value=normalized_sql(field), tenant=field.tenant_id, predicate=predicate)
+        matching = Condition(field=field.key, operator=operator, values=tuple(unknown))
         seen: set[str] = set()
-        for (value,) in execute(query.as_string(), prepare=False):
+        for value in _sample_values(matching, fields):
             if is_tags:
                 seen.update(value.split("\n"))
             else:
@@ -79,3 +104,12 @@ def _find_unknown(condition: Condition, fields: Fields) -> list[str]:
         for text in found:
             del unknown[text]
     return list(unknown)
+
+
+def _sample_values(condition: Condition, fields: Fields) -> list[str]:
+    """Return the normalized value of the condition's field for some of the contacts that meet it."""
+    field = fields[condition.field]
+    query = _SAMPLE.format(
+        value=normalized_sql(field), tenant=field.tenant_id, predicate=compose_entry(condition, fields)
+    )
+    return [value for (value,) in execute(query.as_string(), prepare=False)]

@@ -5,7 +5,7 @@ A one-off selection limits a single export to some of the contacts that the part
 
 import json
 import uuid
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import date
 from typing import Final, NamedTuple, TypeVar
@@ -22,7 +22,7 @@ from exports.contracts.versions import read_contract
 from exports.errors import NewerDataError, SelectionError
 from exports.files.conditions import Fields, compose_entry, compose_merge_key, compose_preference
 from exports.files.source import ContactQuery
-from exports.models import Contact, IdentifierList, Selection
+from exports.models import Contact, IdentifierList, Schedule, Selection
 from exports.models.for_policy import ExportForPolicy
 from exports.stored_formats import SELECTION, has_unknown_option
 
@@ -97,6 +97,16 @@ def get_conditions(selection: Selection) -> tuple[FilterEntry, ...]:
             field can cause this.
     """
     return _parse(_CONDITIONS, selection.conditions)
+
+
+def list_schedule_conditions(schedules: Iterable[Schedule]) -> list[FilterEntry]:
+    """Return the schedules' own conditions. Those of an invalid selection are omitted, because it sends nobody."""
+    conditions: list[FilterEntry] = []
+    for schedule in schedules:
+        if schedule.selection:
+            with suppress(SelectionError):
+                conditions += get_conditions(schedule.selection)
+    return conditions
 
 
 def uses_list(export: ExportForPolicy, name: str) -> bool:

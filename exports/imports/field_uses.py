@@ -1,14 +1,12 @@
 """Finds the conditions that test a tenant's fields, so that an import can say which partners it affects."""
 
 from collections.abc import Collection, Iterator
-from contextlib import suppress
 from typing import NamedTuple
 from uuid import UUID
 
 from exports.contacts.conditions import Condition, walk
 from exports.contracts.versions import read_contract
-from exports.errors import SelectionError
-from exports.files.selections import get_conditions
+from exports.files.selections import list_schedule_conditions
 from exports.models import Destination, Schedule
 
 
@@ -30,11 +28,8 @@ def list_field_uses(tenant_id: UUID) -> Iterator[FieldUse]:
 
     enabled = Schedule.objects.filter(destination__in=destinations).exclude(next_run_at=None)
     for schedule in enabled.select_related("selection", "destination"):
-        if schedule.selection is None:
-            continue
-        with suppress(SelectionError):  # Such a schedule sends nothing.
-            for condition in walk(get_conditions(schedule.selection)):
-                yield FieldUse(condition, schedule.destination.name, schedule.time_zone, is_in_contract=False)
+        for condition in walk(list_schedule_conditions([schedule])):
+            yield FieldUse(condition, schedule.destination.name, schedule.time_zone, is_in_contract=False)
 
 
 def describe_uses(uses: Collection[FieldUse], subject: str = "this field") -> str:

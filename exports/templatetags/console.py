@@ -170,11 +170,11 @@ def fields(form: forms.BaseForm) -> dict[str, Any]:
     return {"form": form}
 
 
-@register.inclusion_tag("components/empty_values.html", takes_context=True)
-def empty_values(context: template.RequestContext, formset: GroupingFormSet) -> dict[str, Any]:
-    """Warn about the conditions that leave out contacts with an empty value, and offer to include those."""
+@register.inclusion_tag("components/condition_notes.html", takes_context=True)
+def condition_notes(context: template.RequestContext, formset: GroupingFormSet) -> dict[str, Any]:
+    """Point out the conditions that leave out contacts with an empty value, or that may have several values as one."""
     warnings = formset.list_empty_warnings(may_count=may(context.request, "view_contact"))
-    return {"prefix": formset.prefix, "warnings": warnings}
+    return {"prefix": formset.prefix, "warnings": warnings, "joined_values": formset.list_joined_values()}
 
 
 class _FormError(NamedTuple):

@@ -34,6 +34,7 @@ from exports.actions.proposed_schedules import (
     get_meaning,
     list_changes_on_approval,
     list_portable,
+    read_proposed,
 )
 from exports.actions.schedule_checks import EarlyRun, find_overlap, list_early_runs, list_exports_left_waiting
 from exports.admin.base import navigation
@@ -48,8 +49,8 @@ from exports.admin.match_counts import CountPrecision, may_count
 from exports.admin.partners.base import PartnerFormPage, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import (
     describe_effect,
-    list_idle_exclusions,
     list_schedule_changes,
+    review_exclusions,
     suggest_opt_out_marks,
 )
 from exports.admin.partners.forms import get_connection_form
@@ -316,7 +317,7 @@ class VersionView(PartnerFormPage):
             "rejected_schedules": warn_of_rejections(destination, contract, self.schedule_changes),
             "has_overwrite_risk": has_overwrite_risk(self.record),
             "may_have_overwrite_risk": self.is_ready and is_unverified and destination.traits.has_server,
-            "idle_exclusions": list_idle_exclusions(self.request, contract, fields),
+            **review_exclusions(self.request, contract, fields, read_proposed(self.record) or ()),
             "opt_out_notice": suggest_opt_out_marks(self.request, contract, fields),
             "handouts": get_connection_form(destination.kind).list_handouts(contract, destination),
         }

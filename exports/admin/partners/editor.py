@@ -29,7 +29,7 @@ from exports.admin.partners.base import (
     find_public_key,
     version_url,
 )
-from exports.admin.partners.effect import describe_effect, list_idle_exclusions, suggest_opt_out_marks
+from exports.admin.partners.effect import describe_effect, review_exclusions, suggest_opt_out_marks
 from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStepForm, StepForm, get_connection_form
 from exports.admin.partners.formsets import parse_header_row
 from exports.admin.partners.mailing import describe_suggestion, has_addresses, suggest_mailing
@@ -319,7 +319,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
         return context | {
             "rejected_schedules": warn_of_rejections(self.destination, contract, schedule_changes),
             "effect": describe_effect(self.destination, active, contract, self.contact_fields, precision=precision),
-            "idle_exclusions": list_idle_exclusions(self.request, contract, self.contact_fields),
+            **review_exclusions(self.request, contract, self.contact_fields),
             "opt_out_notice": suggest_opt_out_marks(self.request, contract, self.contact_fields),
             "changes": list_changes(active, contract.shown_terms, self.contact_fields),
             "earlier": self.versions.active,

@@ -15,6 +15,7 @@ from exports.admin.base.access import may
 from exports.admin.base.colleagues import advise
 from exports.admin.base.formats import counted, round_count
 from exports.admin.base.views import Notice
+from exports.admin.conditions import list_idle_exclusions
 from exports.admin.contract_text import ChangedTerm, describe_format, get_field_label
 from exports.admin.match_counts import WITHHELD, CountPrecision
 from exports.admin.selections import describe_selection
@@ -23,7 +24,8 @@ from exports.contacts.conditions import FilterEntry, list_field_keys
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
-from exports.files.exclusions import describe_idle_exclusions
+from exports.files.exclusions import describe_joined_values
+from exports.files.selections import list_schedule_conditions
 from exports.files.source import ContactQuery
 from exports.models import Destination, Schedule
 
@@ -64,14 +66,15 @@ def _describe_field_changes(before: Contract | None, after: Contract, fields: Fi
             yield f"{label}: {', '.join(sorted(old[label]))} → {', '.join(sorted(formats))}"
 
 
-def list_idle_exclusions(request: HttpRequest, contract: Contract, fields: Fields) -> list[str]:
-    """Return the warnings about conditions that leave nobody out, if the user may view contacts."""
-    if not may(request, "view_contact"):
-        return []
-    try:
-        return list(describe_idle_exclusions(contract.filters, fields))
-    except (SelectionError, OperationalError):  # `describe_effect()` says that the contacts cannot be read
-        return []
+def review_exclusions(
+    request: HttpRequest, contract: Contract, fields: Fields, schedules: Iterable[Schedule] = ()
+) -> dict[str, list[str]]:
+    """Return the context of effect.html about the exclusions of a contract, and of the schedules proposed with it."""
+    conditions = [*contract.filters, *list_schedule_conditions(schedules)]
+    return {
+        "idle_exclusions": list_idle_exclusions(request, conditions, fields),
+        "joined_values": list(describe_joined_values(conditions, fields)),
+    }
 
 
 def suggest_opt_out_marks(request: HttpRequest, contract: Contract, fields: Fields) -> Notice | None:

@@ -29,11 +29,13 @@ from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.request_ids import SingleUseFormMixin
 from exports.admin.base.stale_forms import StaleGuard, make_digest
 from exports.admin.base.views import Notice, RecordType
+from exports.admin.conditions import list_idle_exclusions
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.schedules.notices import describe_conflict, offer_cancellation, schedule_url
 from exports.admin.selections import SelectionFormView, describe_selection, get_audience
 from exports.admin.status_text import BADGES
-from exports.files.selections import save_selection
+from exports.contacts.fields import get_fields
+from exports.files.selections import list_schedule_conditions, save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
 from exports.queries.keyset import Keyset
 from exports.support.dates import format_zoned
@@ -181,11 +183,16 @@ class ScheduleView(ScheduleFormView):
             conflict=describe_conflict(self.request, schedule),
             waiting_notices=[offer_cancellation(self.request, waiting) for waiting in list_waiting_exports([schedule])],
             narrowed_by=describe_selection(schedule.selection) if schedule.selection else [],
+            idle_exclusions=self._list_idle_exclusions(),
             upcoming=upcoming,
             runs=[(run, _label_run(run.outcome, run.export_status)) for run in runs],
             history=AuditEntry.objects.about(schedule),
             **kwargs,
         )
+
+    def _list_idle_exclusions(self) -> list[str]:
+        fields = get_fields(self.record.destination.tenant_id)
+        return list_idle_exclusions(self.request, list_schedule_conditions([self.record]), fields)
 
     def intercept(self) -> HttpResponse | None:
         if self.request.method == "POST" and self.record.destination.archived_at:

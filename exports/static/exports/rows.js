@@ -1,4 +1,5 @@
-/* Adapts the inputs of condition and column rows to the chosen field's type. The server validates them regardless. */
+/* Adapts the inputs of condition and column rows to the chosen field's type, and separates pasted cells.
+   The server validates them regardless. */
 
 "use strict";
 
@@ -11,6 +12,8 @@
         date: "mm-dd-yyyy",
         national: "Country: US",
     };
+    /* A spreadsheet separates copied cells with tabs and line breaks, and quotes a cell that contains either. */
+    const CELL = /"(?<quoted>(?:[^"]|"")*)"(?=[\t\r\n]|$)|[^\t\r\n]+/g;
 
     function offerOptions(select, type) {
         for (const option of select.options) {
@@ -71,11 +74,43 @@
         show(input("prefer"), input("merge_by").value !== "");
     }
 
+    function readCell(match) {
+        const text = match.groups.quoted?.replaceAll('""', '"') ?? match[0];
+        return text.replace(/[\t\r\n]+/g, " ").trim();
+    }
+
+    function quoteIfNeeded(value) {
+        return /[,"]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
+    }
+
+    /* The browser would join the cells with spaces, into one value that no contact has. */
+    function pasteCells(event) {
+        const input = event.target;
+        if (!input.matches('input[name$="-value"]')) return;
+
+        const text = event.clipboardData.getData("text/plain");
+        const cells = [...text.matchAll(CELL)].map(readCell).filter(Boolean);
+        const [firstLine] = text.trim().split(/[\r\n]/);
+        const isSeparated = firstLine.trimEnd().endsWith(",");
+        if (cells.length < 2 || isSeparated) return;
+
+        const before = input.value.slice(0, input.selectionStart).trim();
+        const after = input.value.slice(input.selectionEnd).trim();
+        let values = cells.map(quoteIfNeeded).join(", ");
+        if (before && !before.endsWith(",")) values = `, ${values}`;
+        if (after && !after.startsWith(",")) values = `${values}, `;
+
+        event.preventDefault();
+        // Unlike setRangeText(), this can be undone, and fires the input event that updates the preview.
+        document.execCommand("insertText", false, values);
+    }
+
     for (const row of document.querySelectorAll("[data-row]")) {
         const input = (name) => row.querySelector(`[name$="-${name}"], [name="${name}"]`);
         const adapt = { condition: adaptCondition, column: adaptColumn, rule: adaptRule }[row.dataset.row];
         const update = () => adapt(input, input("field")?.selectedOptions[0].dataset.types, row);
         row.addEventListener("change", update);
+        if (row.dataset.row === "condition") row.addEventListener("paste", pasteCells);
         update();
     }
 })();

@@ -11,6 +11,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connections
 
 from exports.actions.change_contract import ApprovalResult
+from exports.admin.partners.base import version_url
 from exports.choices import TransportKind
 from exports.conf import get_settings
 from exports.contracts.contract import list_groups
@@ -339,3 +340,15 @@ def test_token_proposes_nothing_once_its_issuer_may_not(api: Api, ann: User, los
 
     assert response.status_code == 403
     assert not Destination.objects.exists()
+
+
+def test_joined_values_in_a_schedule_are_pointed_out_to_author_and_approver(
+    api: Api, ann: User, tenant: Tenant
+) -> None:
+    file = FILE + 'conditions = [{ field = "city", operator = "none_of", values = ["Bonn,Kiel"] }]\n'
+    note = "City: “Bonn,Kiel” counts as one value. To leave out several, separate them with commas, outside any quotes."
+
+    assert note in text_of(upload(signed_in(ann), file))
+    assert note in api.apply(file, credential=PASSWORD).json()["notes"]
+    finish_test(get_latest())
+    assert note in text_of(sign_in_as("Export administrators", tenant).get(version_url(get_latest())))

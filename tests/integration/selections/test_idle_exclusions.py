@@ -1,24 +1,53 @@
 """An exclusion that leaves nobody out says so."""
 
 from typing import Any
+from unittest.mock import patch
 
 import pytest
+from django.db import OperationalError
+from django.utils import timezone
 
+from exports.actions import run_schedules
 from exports.admin.partners.base import destination_url, version_url
 from exports.contacts.store import save_contacts
-from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, sign_in_with_all_roles, text_of
+from exports.models import ExportJob, Schedule
+from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, sign_in_with_all_roles, submit_form, text_of
 from tests.support.constants import ALIASES
+from tests.support.contracts import finish_test
 from tests.support.factories import ContactFieldFactory, ContractFactory, ListFactory
 from tests.support.lists import not_on
+from tests.support.roles import RoleClient, run_as
 from tests.support.selections import GermanPartner
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 START = f"{EXPORTS}start/"
+ADD_SCHEDULE = "/admin/exports/schedule/add/"
 
 
 def without_tags(*tags: str) -> dict[str, Any]:
     return {"field": "tags", "operator": "has_none", "values": tags}
+
+
+def enter_cities(comparison: str, *texts: str) -> dict[str, str]:
+    """Return the form data of one condition on the city for each text."""
+    data = {"audience": "some", "filters-TOTAL_FORMS": str(len(texts))}
+    for index, text in enumerate(texts):
+        row = {"field": "city", "operator": comparison, "value": text}
+        data |= {f"filters-{index}-{name}": value for name, value in row.items()}
+    return data
+
+
+def add_schedule(administrator: RoleClient, comparison: str, text: str) -> str:
+    saved = submit_form(administrator, ADD_SCHEDULE, cron_line="0 6 * * 1", **enter_cities(comparison, text))
+    assert saved.status_code == 302, text_of(saved)
+    return str(saved["Location"])
+
+
+@pytest.fixture
+def administrator(german_partner: GermanPartner) -> RoleClient:
+    """Return a user who edits schedules and contracts, but may not view contacts."""
+    return sign_in_as("Export administrators", german_partner.tenant)
 
 
 @pytest.fixture
@@ -66,3 +95,82 @@ def test_several_tags_in_one_value_are_refused(tagged: GermanPartner) -> None:
 
     assert "Enter each tag as a value of its own" in text_of(page)
     assert list(map(post, ["Donor;No mail", '["Donor","No mail"]', "Gala, 2026", "New"])) == [400, 400, 201, 201]
+
+
+@pytest.mark.parametrize(
+    ("comparison", "text", "is_idle"),
+    [
+        ("none_of", "Bon", True),
+        ("none_of", "Bonn", False),
+        ("not_contains", "burg", True),
+        ("not_contains", "ERL", False),
+    ],
+)
+def test_schedule_warns_of_an_idle_exclusion_only_those_who_may_view_contacts(
+    german_partner: GermanPartner, administrator: RoleClient, comparison: str, text: str, *, is_idle: bool
+) -> None:
+    url = add_schedule(administrator, comparison, text)
+
+    warning = f"No contact has “{text}” in City, so nobody is left out for that."
+    assert (warning in text_of(sign_in_with_all_roles(german_partner.tenant).get(url))) == is_idle
+    assert warning not in text_of(administrator.get(url))
+
+
+def test_schedule_says_if_its_exclusions_could_not_be_checked(
+    german_partner: GermanPartner, administrator: RoleClient
+) -> None:
+    url = add_schedule(administrator, "none_of", "Bon")
+    viewer = sign_in_with_all_roles(german_partner.tenant)
+
+    with patch("exports.files.exclusions.execute", side_effect=OperationalError):
+        assert "could not be checked in time" in text_of(viewer.get(url))
+
+
+@pytest.mark.parametrize(
+    ("comparison", "text", "advice", "corrected"),
+    [
+        ("none_of", "Berlin Hamburg", "separate them with commas", enter_cities("none_of", "Berlin, Hamburg")),
+        ("none_of", "Berlin;Hamburg", "separate them with commas", enter_cities("none_of", "Berlin, New York")),
+        ("is_not", "Berlin, Hamburg", "use “is none of”", enter_cities("none_of", "Berlin, Hamburg")),
+        (
+            "not_contains",
+            "Berlin, New York",
+            "add a condition for each",
+            enter_cities("not_contains", "Berlin", "New York"),
+        ),
+    ],
+)
+def test_administrator_who_follows_the_note_about_one_value_leaves_the_people_out(
+    german_partner: GermanPartner,
+    administrator: RoleClient,
+    *,
+    comparison: str,
+    text: str,
+    advice: str,
+    corrected: dict[str, str],
+) -> None:
+    url = add_schedule(administrator, comparison, text)
+    assert f"City: “{text}” counts as one value. To leave out several, {advice}" in text_of(administrator.get(url))
+
+    submit_form(administrator, url, **corrected)
+    Schedule.objects.update(next_run_at=timezone.now())
+    run_as("api", run_schedules.run)
+
+    assert "counts as one value" not in text_of(administrator.get(url))
+    assert german_partner.receive(ExportJob.objects.get()) == ["bob"]
+
+
+def test_author_and_approver_are_told_of_one_value(german_partner: GermanPartner, administrator: RoleClient) -> None:
+    note = "“Berlin Bonn” counts as one value"
+    editor = destination_url(german_partner.destination, "contract_selection")
+    review = destination_url(german_partner.destination, "contract_review")
+
+    submit_form(administrator, editor, **enter_cities("none_of", "Berlin Bonn"))
+
+    assert note in text_of(administrator.get(editor))
+    assert note in text_of(administrator.get(review))
+
+    proposed = submit_form(administrator, review, reason="As agreed.")
+    finish_test(german_partner.destination.contracts.latest("version"))
+
+    assert note in text_of(sign_in_as("Export administrators", german_partner.tenant).get(proposed["Location"]))
