@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 from enum import StrEnum
-from typing import Annotated, Final
+from typing import Annotated, Final, NamedTuple
 
 from pydantic import AfterValidator, Field
 
@@ -60,8 +60,16 @@ def _split_name(file_name: str) -> tuple[str, ...]:
     return _PACKED_NAME.fullmatch(file_name).groups()  # type: ignore[union-attr] # always matches
 
 
-def correct_extensions(file_name: str, *, compression: str, is_encrypted: bool) -> str:
-    """Return a file name pattern whose extensions say how the file is packed, such as `x.csv.gz.pgp`.
+class Packing(NamedTuple):
+    compression: str
+    is_encrypted: bool
+
+
+def correct_extensions(file_name: str, *, before: Packing, after: Packing) -> str:
+    """Return a file name pattern whose extensions follow a change in how the file is packed, such as `x.csv.gz.pgp`.
+
+    An extension is removed only together with its option. Any other that does not fit is left for `FileTerms` to
+    refuse, because whoever enters `.pgp` expects encryption.
 
     A name with an unknown extension or none, such as `FEED.DAT`, is taken to be required by the partner.
     """
@@ -69,13 +77,15 @@ def correct_extensions(file_name: str, *, compression: str, is_encrypted: bool) 
     if not (packed or encrypted or stem.lower().endswith((".csv", ".tsv", ".txt"))):
         return file_name
 
-    # An extension that already fits keeps its spelling, such as .GZ or .gpg.
-    wanted = _EXTENSIONS.get(compression, "")
-    if packed.lower() != wanted:
-        packed = wanted
-    if not is_encrypted:
+    if before.compression != after.compression and packed.lower() == _EXTENSIONS.get(before.compression):
+        packed = ""
+    if before.is_encrypted and not after.is_encrypted:
         encrypted = ""
-    elif not encrypted:
+
+    # An extension that already fits keeps its spelling, such as .GZ or .gpg.
+    if not packed:
+        packed = _EXTENSIONS.get(after.compression, "")
+    if after.is_encrypted and not encrypted:
         encrypted = ".pgp"
     return stem + packed + encrypted
 
@@ -117,7 +127,9 @@ class FileTerms(Terms):
     pgp_keys: Annotated[str, AfterValidator(check_keys)] = Field("", title="The partner's PGP keys")
     """Paste a public key to encrypt files and add .pgp to their name. Verify its fingerprint with the partner."""
     signed: Annotated[bool, Applies.when("pgp_keys")] = Field(default=False, title="Sign with our key")
-    """Sign encrypted files, so that the partner can verify their origin."""
+    """Sign encrypted files, so that the partner can verify their origin. Exports wait until whoever runs this
+    installation has set PGP_SIGNING_KEY.
+    """
 
     @property
     def quotes_all(self) -> bool:
@@ -141,7 +153,6 @@ class FileTerms(Terms):
         if self.signed and not self.pgp_keys:
             yield "signed", "Only encrypted files are signed. Enter the partner's key."
 
-        # The editor corrects the extensions, but a partner file states the name as it is.
         _, packed, encrypted = _split_name(self.file_name)
         if packed and packed.lower() != _EXTENSIONS.get(self.compression):
             yield "file_name", f"The file is not compressed as {packed}. Set that compression, or change the name."

@@ -183,6 +183,18 @@ def check_keys(text: str) -> str:
     return "".join(key.armored for key in read_keys(text))
 
 
+def find_key_problem(text: str) -> str:
+    """Return why `check_keys()` refuses a text, or an empty string.
+
+    Never store or show a refused text. It may be a private key, even if it lacks the line that says so.
+    """
+    try:
+        check_keys(text)
+    except ValueError as error:
+        return str(error)
+    return ""
+
+
 def find_usable_keys(text: str) -> list[RecipientKey]:
     return [key for key in read_keys(text) if key.expires_at > datetime.now(UTC)]
 

@@ -25,6 +25,7 @@ from exports.background.broker import is_broker_ready
 from exports.background.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, ComponentStatus, read_heartbeats
 from exports.choices import HoldCause
 from exports.conf import QUEUES, RETENTION_EVERY_SECONDS
+from exports.contracts.versions import read_contract
 from exports.errors import INTERNAL_ERROR
 from exports.imports.background import INTERRUPTED, QUEUED, SYNCS, describe_waits
 from exports.models import (
@@ -253,6 +254,14 @@ def _blame_rewind(stalls: list[Stall]) -> Iterator[Stall]:
             yield stall
 
 
+def hint_at_signing_key(partner: Destination) -> str:
+    """Name a possible cause of a delay if the partner's files are signed. Only workers know whether they have a key."""
+    contract = read_contract(partner.active_contract_id)
+    if contract is None or not contract.signed:
+        return ""
+    return "This partner gets signed files, so one possible cause of the delay is a missing or expired PGP_SIGNING_KEY."
+
+
 def _find_exports(scope: TenantScope) -> Iterator[Stall]:
     queues = find_waiting(scope)
     queued = ExportJob.objects.filter(destination__in=[waiting.destination for waiting in queues], status=Status.QUEUED)
@@ -273,6 +282,8 @@ def _find_exports(scope: TenantScope) -> Iterator[Stall]:
                 stall = replace(stall, cause=Cause.BUSY, reason="The partner's limit of concurrent exports is reached.")
             elif is_busy:
                 stall = replace(stall, cause=Cause.BUSY, reason="Our system is busy with other exports.")
+            if not held and (hint := hint_at_signing_key(waiting.destination)):
+                stall = replace(stall, reason=f"{stall.reason} {hint}")
             yield _blame_exception(stall, error_types.get(waiting.destination.id))
 
 

@@ -120,6 +120,7 @@ class EditorPage(PartnerPage):
         )
 
 
+@method_decorator(sensitive_post_parameters(), name="dispatch")
 class StepView(EditorPage):
     """The base view for a step of the contract editor.
 
@@ -128,6 +129,8 @@ class StepView(EditorPage):
     - `preview` and `edit` redisplay the input without saving it. `edit` adds, moves or removes a row.
     - `goto` saves the input, even if it is invalid, and opens another step or the partner's page.
     - The Continue button saves the input, and opens the next step if the input is valid.
+
+    If the form has discarded an input, each button acts like Continue, because no later page could show that error.
     """
 
     stale_guard = StaleGuard.CUSTOM  # See `base_values`.
@@ -155,8 +158,11 @@ class StepView(EditorPage):
         form = self.get_form(self.draft.terms, request.POST)
         is_valid = form.is_valid()
         if "preview" in request.POST:
+            if form.discard_reason:
+                return self.render(form=form, live={"problem": form.discard_reason})
             return self.render_form(form, form.terms)
-        if command := request.POST.get("edit"):
+        command = request.POST.get("edit")
+        if command and not form.discard_reason:
             return self._edit_rows(form, command)
 
         if is_stale(request, self.base_values):
@@ -164,11 +170,11 @@ class StepView(EditorPage):
         if self.save(form):
             return redirect(request.path)
         target = request.POST.get("goto", "")
-        if target in _GOTO_TARGETS:
+        if target in _GOTO_TARGETS and not form.discard_reason:
             return redirect(destination_url(self.destination, target))
         if not is_valid:
             self.extra_context = {"error_heading": "Your draft is saved. To continue:"}
-            return self.render_form(self.get_form(self.draft.terms, request.POST), form.terms, status=400)
+            return self.render_form(self.get_saved_form(form), form.terms, status=400)
 
         steps = list(STEPS)
         next_step = steps[steps.index(self.step) + 1]
@@ -192,6 +198,10 @@ class StepView(EditorPage):
         """
         self.draft.save(form.terms)
         return False
+
+    def get_saved_form(self, form: StepForm) -> StepForm:  # noqa: ARG002
+        """Return the form to show after an invalid one was saved. Saving can add choices, such as a host key."""
+        return self.get_form(self.draft.terms, self.request.POST)
 
     def get_preview(self, terms: dict[str, Any]) -> dict[str, Any]:
         """Return the template context for the file preview.
@@ -235,7 +245,6 @@ class StepView(EditorPage):
         return self.render(form=form, live=live, name_for_selections=name, status=status)
 
 
-@method_decorator(sensitive_post_parameters(), name="dispatch")
 class ConnectionStep(StepView):
     step = "contract"
 
@@ -279,6 +288,10 @@ class SelectionStep(StepView):
 class FileStep(StepView):
     step = "contract_file"
     template_name = "admin/exports/partner/step_file.html"
+
+    def get_saved_form(self, form: StepForm) -> StepForm:
+        # A new form would compare the input with the saved draft, and miss that an option was turned off.
+        return form
 
 
 class ProposalForm(ActionForm):

@@ -5,6 +5,7 @@ Their fields, labels, help texts and validation come from the Pydantic models in
 
 import json
 from collections.abc import Iterator, Mapping
+from copy import copy
 from dataclasses import astuple, dataclass
 from enum import StrEnum
 from importlib import import_module
@@ -26,8 +27,8 @@ from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, get_term
 from exports.contracts.delivery import DeliveryTerms
 from exports.contracts.drafts import Draft, find_inapplicable, find_problems, get_defaults, list_conditions
-from exports.contracts.file_format import FileTerms, correct_extensions
-from exports.contracts.pgp import find_usable_keys
+from exports.contracts.file_format import FileTerms, Packing, correct_extensions
+from exports.contracts.pgp import find_key_problem, find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.files.conditions import Fields
@@ -87,7 +88,8 @@ class StepForm(forms.Form):
     """The base form for one step of the contract editor.
 
     The `terms` attribute holds the whole draft contract as flat JSON.
-    During validation, all submitted values are copied into `terms`, even invalid ones.
+    During validation, all submitted values are copied into `terms`, even invalid ones. The exception is input that
+    may be a secret; see `discard_input()`.
     """
 
     main_terms: ClassVar[tuple[str, ...]] = ()
@@ -98,6 +100,7 @@ class StepForm(forms.Form):
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)
         self.terms = dict(terms)
+        self.discard_reason = ""
         self.groups = self.get_groups(terms["kind"])
         self.term_names = self.list_terms(terms["kind"])
 
@@ -173,6 +176,18 @@ class StepForm(forms.Form):
             if str(field.value()) not in {"", "None", str(defaults[field.name])}:
                 count += 1
         return count
+
+    def replace_input(self, name: str, value: str) -> None:
+        """During validation, have the form save and show `value` in place of what was submitted."""
+        self.data = copy(self.data)
+        self.data[name] = value  # type: ignore[index] # the copy of a QueryDict is mutable
+        self.cleaned_data[name] = value
+
+    def discard_input(self, name: str, reason: str) -> None:
+        """Refuse an input that must be neither stored nor shown again, and restore the draft's value."""
+        self.add_error(name, reason)
+        self.replace_input(name, self.initial.get(name, ""))
+        self.discard_reason = reason
 
     def is_valid(self) -> bool:
         return super().is_valid() and all(formset.is_valid() for formset in self.formsets.values())
@@ -315,16 +330,27 @@ class FileForm(StepForm):
         }
 
     def clean(self) -> None:
-        """Make the file name follow compression and encryption, and reject expired PGP keys.
+        """Make the file name follow compression and encryption, and reject unusable PGP keys.
 
         The contract model does not check expiry, because a stored contract must still load after its key expires.
         """
-        keys = self.cleaned_data.get("pgp_keys")
-        self.cleaned_data["file_name"] = correct_extensions(
-            self.cleaned_data.get("file_name") or get_term("file_name").default,
-            compression=self.cleaned_data.get("compression", ""),
-            is_encrypted=bool(keys),
+        if problem := find_key_problem(self.cleaned_data["pgp_keys"]):
+            outcome = "What you pasted is not saved, and the draft keeps its earlier keys and file name."
+            self.discard_input("pgp_keys", f"{problem} {outcome}")
+            file_name = self.initial["file_name"]
+        else:
+            file_name = self.cleaned_data["file_name"] or get_term("file_name").default
+
+        file_name = correct_extensions(
+            file_name, before=_get_packing(self.initial), after=_get_packing(self.cleaned_data)
         )
+        self.replace_input("file_name", file_name)
         super().clean()
+
+        keys = self.cleaned_data.get("pgp_keys")
         if keys and "pgp_keys" not in self.errors and not find_usable_keys(keys):
             self.add_error("pgp_keys", "The PGP key has expired. Ask the partner for its current encryption key.")
+
+
+def _get_packing(terms: Mapping[str, Any]) -> Packing:
+    return Packing(terms.get("compression", ""), is_encrypted=bool(terms.get("pgp_keys")))

@@ -103,7 +103,9 @@ class FolderTerms(Terms):
     """Who at the partner agreed that files may be overwritten, and where that is recorded."""
 
     acknowledgment_name: ResponseName = Field("", title="Acknowledgment file")
-    """The file with which the partner confirms receipt, such as done/{name}, or {stem}.ok to drop the extension."""
+    """The file with which the partner confirms receipt, such as done/{name}, or {stem}.ok to drop the extension.
+    It is not read if we may neither check for files nor read them.
+    """
     acknowledged_by: Annotated[AcknowledgedBy, Applies.when("acknowledgment_name")] = Field(
         AcknowledgedBy.APPEARS, title="Acknowledged when that file"
     )

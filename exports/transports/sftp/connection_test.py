@@ -37,6 +37,11 @@ FILE_BYTES = 256 * 1024
 """The size of the connection test's file. It is large enough to need pipelined writes, like a real delivery."""
 
 _WRITE_DIRECTLY: Final = {"publishing": Publishing.DIRECT, "temporary_folder": ""}
+_HIDES_PREVIOUS_FILE: Final = "The server hides its files, so a reusable name is unsafe. Add {nnn} to the file name."
+_HIDES_RESPONSES: Final = (
+    "The server hides its files, so we would not see the partner's response. Ask the partner to let us check for "
+    "files, or clear “Rejection file” and “Acknowledgments reconcile unknown outcomes”."
+)
 
 SaveReport = Callable[[SftpReport], None]
 
@@ -293,12 +298,17 @@ class _TestRun:
             if self._allows_delivery(terms, ask(terms)):
                 self._suggest(changes, _describe_check(answers))
                 return
-        self._problems.append("The server hides its files, so a reusable name is unsafe. Add {nnn} to the file name.")
+
+        if not self._terms.can_check_files:
+            self._suggested.pop("may_read", None)  # Without its only way to see a file, the contract would be refused.
+        self._problems.append(_HIDES_RESPONSES if self._terms.required_responses else _HIDES_PREVIOUS_FILE)
 
     def _allows_delivery(self, terms: SftpTerms, answers: _Answers) -> bool:
         try:
             require_visibility(terms, answers, has_reusable_name=self._contract.proof.has_reusable_name)
         except PartnerUnavailableError:
+            return False
+        if _misses_responses(terms, answers):
             return False
         # A file that is found proves a delivery only if its name was known to be free.
         return answers.are_right or answers.written.found is not Found.PRESENT
@@ -386,6 +396,16 @@ class _TestRun:
                 break
             names = list(refused)
         return list(refused.values())
+
+
+def _misses_responses(terms: SftpTerms, answers: _Answers) -> bool:
+    """Return whether a response that the terms depend on is known to be invisible."""
+    patterns = terms.required_responses.values()
+    if not terms.can_check_files:
+        return bool(patterns)
+    # A server that hides the delivery folder may well show another one.
+    is_in_delivery_folder = any("/" not in pattern for pattern in patterns)
+    return is_in_delivery_folder and answers.written.found is Found.HIDDEN
 
 
 def _check_connection(session: SftpSession) -> None:

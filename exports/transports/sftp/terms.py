@@ -139,6 +139,19 @@ class PublishingTerms(FolderTerms):
         """Whether the contract allows at least one way to check a remote file: `stat`, listing or downloading."""
         return self.existence_check is not ExistenceCheck.NOT_ALLOWED or self.may_read
 
+    @property
+    def required_responses(self) -> dict[str, str]:
+        """The name patterns of the responses that must be read, by the term that depends on each.
+
+        An acknowledgment's name alone requires nothing, because the partner can be asked instead.
+        """
+        patterns = {}
+        if self.rejection_name:
+            patterns["rejection_name"] = self.rejection_name
+        if self.acknowledgment_completes:
+            patterns["acknowledgment_completes"] = self.acknowledgment_name
+        return patterns
+
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         yield from super().find_conflicts()
         if self.overwrites and not (self.may_read or self.acknowledgment_name):
@@ -148,6 +161,9 @@ class PublishingTerms(FolderTerms):
                 "existence_check",
                 "Nothing could prove a delivery. Allow a check, or accept the server's response as proof.",
             )
+        if not self.can_check_files:
+            for name in self.required_responses:
+                yield name, "We would never see the partner's response. Allow checking for files, or clear this."
         if self.publishing is Publishing.DIRECT and self.temporary_folder:
             yield "temporary_folder", "Writing directly uses no temporary folder. Leave it empty."
 
@@ -174,6 +190,7 @@ class SftpTerms(PublishingTerms, ServerTerms, RemoteTerms):
             uses_temporary_files=renames,
             can_fence=renames and self.may_remove,
             can_check_files=self.can_check_files,
+            forbids_overwriting=not self.can_check_files,
             immediate_pickup=self.immediate_pickup,
             accepted_is_delivered=self.accepted_is_delivered,
             size_identifies=self.size_identifies,

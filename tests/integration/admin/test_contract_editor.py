@@ -28,7 +28,7 @@ from exports.models import (
 )
 from exports.support.credentials import Secret, decrypt
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
-from exports.transports.sftp.client.keys import get_public_key
+from exports.transports.sftp.client.keys import KeyType, generate_private_key, get_public_key
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contracts import (
@@ -41,6 +41,7 @@ from tests.support.contracts import (
     make_contract,
     propose,
 )
+from tests.support.docs.banner_situations import WRITE_ONLY
 from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, UserFactory
 from tests.support.gnupg import run_gnupg
 from tests.support.roles import RoleClient
@@ -510,6 +511,121 @@ def test_file_name_follows_compression_and_encryption(ann: RoleClient, destinati
     ):
         assert submit_form(ann, step, **changes).status_code == 302
         assert fields_of(ann.get(step))["file_name"] == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "compression", "refusal"),
+    [
+        ("calls_{nnn}.csv.pgp", "none", "not encrypted, although it is named .pgp"),
+        ("calls_{nnn}.csv.gz", "none", "not compressed as .gz"),
+        ("calls_{nnn}.csv.zip", "gzip", "not compressed as .zip"),
+    ],
+)
+def test_extension_without_its_option_is_refused(
+    ann: RoleClient, destination: Destination, name: str, compression: str, refusal: str
+) -> None:
+    activate(destination)
+
+    refused = submit_form(ann, url(destination, "file"), file_name=name, compression=compression)
+    repeated = ann.post(url(destination, "file"), fields_of(refused))
+
+    for response in (refused, repeated, ann.get(url(destination, "review"))):
+        assert refusal in response.text
+
+
+def test_extension_goes_with_its_option_although_another_input_is_invalid(
+    ann: RoleClient, destination: Destination
+) -> None:
+    activate(destination, file_name="c_{nnn}.csv.gz", compression="gzip")
+
+    refused = submit_form(ann, url(destination, "file"), compression="none", notices_to="Pia")
+
+    assert fields_of(refused)["file_name"] == "c_{nnn}.csv"
+    assert ann.post(url(destination, "file"), fields_of(refused) | {"notices_to": ""}).status_code == 302
+
+
+@pytest.fixture(scope="module")
+def private_key() -> str:
+    with run_gnupg() as gnupg:
+        gnupg.make_key("partner")
+        return gnupg.run("--armor", "--export-secret-keys", "partner").decode()
+
+
+def reveals(key: str, response: Any) -> bool:
+    """Return whether the page or any draft has a line from the middle of the key."""
+    line = key.splitlines()[3]
+    return line in response.text or ContractDraft.objects.filter(changes__icontains=line).exists()
+
+
+@pytest.mark.parametrize("button", [{}, {"goto": "contract_review"}, {"edit": "control_files-add"}, {"preview": "yes"}])
+def test_private_pgp_key_is_neither_stored_nor_shown(
+    ann: RoleClient, destination: Destination, private_key: str, button: dict[str, str]
+) -> None:
+    public_key = str(Tsk.generate("files@partner.example").extract_certificate())
+    activate(destination, pgp_keys=public_key, file_name="c_{nnn}.csv.pgp")
+    step = url(destination, "file")
+
+    refused = submit_form(ann, step, pgp_keys=private_key, file_name="d_{nnn}.csv", delimiter=";", **button)
+
+    assert "This is a private key." in text_of(refused)
+    assert not reveals(private_key, refused)
+    assert ann.post(step, fields_of(refused)).status_code == 302
+    assert ContractDraft.objects.get().changes == {"delimiter": ";"}
+
+
+def test_private_pgp_key_without_its_armor_is_not_stored(
+    ann: RoleClient, destination: Destination, private_key: str
+) -> None:
+    activate(destination)
+
+    refused = submit_form(ann, url(destination, "file"), pgp_keys="\n".join(private_key.splitlines()[2:-3]))
+
+    assert "Paste the whole key" in text_of(refused)
+    assert not reveals(private_key, refused)
+
+
+def test_private_pgp_key_in_an_old_draft_is_not_shown_and_goes_with_the_next_save(
+    ann: RoleClient, destination: Destination, private_key: str
+) -> None:
+    activate(destination)
+    submit_form(ann, url(destination, "file"))
+    ContractDraft.objects.update(changes={"pgp_keys": private_key})
+
+    page = ann.get(url(destination, "file"))
+    submit_form(ann, url(destination), goto="change")
+
+    assert not reveals(private_key, page)
+
+
+def test_private_key_pasted_as_a_host_key_is_neither_stored_nor_shown(
+    ann: RoleClient, destination: Destination
+) -> None:
+    activate(destination)
+    key = generate_private_key(KeyType.ED25519)
+
+    refused = submit_form(ann, url(destination), pasted_host_keys=key, goto="change")
+
+    assert "This is a private key" in text_of(refused)
+    assert not reveals(key, refused)
+
+
+def test_help_says_what_signing_and_acknowledgments_need(ann: RoleClient, destination: Destination) -> None:
+    page = text_of(ann.get(url(destination, "file")))
+
+    assert "has set PGP_SIGNING_KEY" in page
+    assert "It is not read if we may neither check for files nor read them." in page
+
+
+@pytest.mark.parametrize("term", [{"rejection_name": "{name}.bad"}, {"acknowledgment_completes": "on"}])
+def test_response_that_would_never_be_read_is_refused_until_a_check_is_allowed(
+    ann: RoleClient, destination: Destination, term: dict[str, str]
+) -> None:
+    activate(destination, acknowledgment_name="{name}.ok", **WRITE_ONLY)
+
+    refused = submit_form(ann, url(destination, "file"), **term)
+
+    assert "We would never see the partner's response. Allow checking for files" in text_of(refused)
+    assert submit_form(ann, url(destination, "file"), existence_check="stat").status_code == 302
 
 
 def test_option_is_hidden_and_reset_when_it_does_not_apply(ann: RoleClient, destination: Destination) -> None:

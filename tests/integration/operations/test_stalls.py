@@ -10,14 +10,18 @@ from unittest.mock import patch
 import pytest
 from django.core.mail import EmailMessage
 from django.utils import timezone
+from pysequoia import Tsk
 
+from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
+from exports.admin.exports.urls import export_url
 from exports.background.jobs import find_task
 from exports.choices import HoldCause
 from exports.models import (
     BackgroundJob,
     ContactImport,
     Destination,
+    ExportJob,
     Hold,
     PrivacyNotice,
     Subscription,
@@ -318,3 +322,18 @@ def test_overdue_backup_fires_only_its_alert(settings: Any, tmp_path: Path) -> N
     settings.EXPORTS = replace(settings.EXPORTS, daily_backups=7)
     BackgroundJobFactory.create(name="backup", seconds_ago=30 * 3600)
     check_firing(tmp_path, [(scrape_metrics(), 20)], {"ExportsBackupOverdue"})
+
+
+@pytest.mark.parametrize(
+    ("is_signed", "seconds", "is_named"), [(True, 125, True), (True, 5, False), (False, 125, False)]
+)
+def test_delayed_export_names_the_signing_key_if_its_contract_signs(
+    partner: PartnerAccount, seconds: int, *, is_signed: bool, is_named: bool
+) -> None:
+    key = str(Tsk.generate("files@partner.example").extract_certificate())
+    recipient = RecipientFactory.create(account=partner, terms={"pgp_keys": key, "signed": is_signed})
+    CREATE_WORK["exports"](recipient.destination, seconds)
+    operator = sign_in_as("Export operators", recipient.tenant)
+
+    for url in (export_url(ExportJob.objects.get().id), "/admin/attention/"):
+        assert ("PGP_SIGNING_KEY" in text_of(operator.get(url))) == is_named, url

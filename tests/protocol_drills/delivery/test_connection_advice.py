@@ -157,3 +157,33 @@ def test_connection_test_fails_with_the_remedy_and_then_keeps_it(
     assert before.suggest_changes(partner.terms) == changes
     assert (after.problem, after.suggest_changes(cured.terms)) == ("", {})
     assert list(partner.root.iterdir()) == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "terms"),
+    [
+        ("hidden-mailbox", {}),
+        ("hidden-mailbox", {"existence_check": "not_allowed", "may_read": True}),
+        ("only-writing", {"accepted_is_delivered": True}),
+    ],
+)
+def test_rejection_file_fails_the_test_if_the_server_hides_it(tmp_path: Path, kind: str, terms: dict[str, Any]) -> None:
+    with SERVERS[kind](tmp_path) as partner:
+        report = follow_advice(partner.with_terms(rejection_name="{name}.bad", **terms))
+
+        assert "or clear “Rejection file”" in report.problem
+        assert follow_advice(partner.with_terms(**terms)).problem == ""
+
+
+def test_rejection_file_in_another_folder_is_not_taken_to_be_hidden(tmp_path: Path) -> None:
+    with SERVERS["only-writing"](tmp_path) as partner:
+        assert follow_advice(partner.with_terms(rejection_name="out/{name}", accepted_is_delivered=True)).problem == ""
+
+
+def test_check_is_suggested_in_place_of_reading_if_a_mailbox_has_rejection_files(tmp_path: Path) -> None:
+    with SERVERS["mailbox"](tmp_path) as running:
+        partner = running.with_terms(
+            rejection_name="{name}.bad", existence_check="not_allowed", may_read=True, accepted_is_delivered=True
+        )
+
+        assert run_test(partner).suggest_changes(partner.terms) == {"existence_check": "stat", "may_read": False}

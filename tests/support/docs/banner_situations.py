@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 
 from django.db.models.functions import Now
+from pysequoia import Tsk
 
 from exports.actions.recalls import close_recalls
 from exports.actions.review_rewind import drop_item
@@ -90,7 +91,11 @@ from tests.support.situations import (
 
 DAY_SECONDS = 86_400
 CAMPAIGN_CODE = {"columns": ["email", {"header": "Campaign", "format": "per_export"}]}
-WRITE_ONLY = {"existence_check": ExistenceCheck.NOT_ALLOWED, "may_read": False, "accepted_is_delivered": True}
+WRITE_ONLY: dict[str, Any] = {
+    "existence_check": ExistenceCheck.NOT_ALLOWED,
+    "may_read": False,
+    "accepted_is_delivered": True,
+}
 CONTROL_FILE = {"control_files": [{"suffix": ".fin"}]}
 RECENT_BIRTHDAYS = {"filters": [{"field": "birthday", "operator": "within_days", "values": ["7"]}]}
 FAR_FUTURE = datetime(2200, 1, 1, tzinfo=UTC)
@@ -171,6 +176,13 @@ def start_under(partner: Destination, terms: dict[str, Any], **values: Any) -> E
     ContractFactory.create(destination=partner, active=True, terms=terms)
     partner.refresh_from_db()
     return start(partner, **values)
+
+
+def wait_for_signing_key(partner: Destination) -> ExportJob:
+    key = str(Tsk.generate("files@partner.example").extract_certificate())
+    job = start_under(partner, {"pgp_keys": key, "signed": True})
+    transitions.backdate_creation(job, DAY_SECONDS)
+    return job
 
 
 def send_only_changes(partner: Destination, **state: bool) -> ExportJob:
@@ -288,6 +300,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
     "Holds": {
         "Its partner is paused": hold(HoldCause.PAUSED, "Shop closed"),
         "Its hold has an end": hold(HoldCause.PAUSED, "Shop closed", until=FAR_FUTURE),
+        "A signed file has not started": [wait_for_signing_key],
         "An import is due": [histories.queued, wait_for_import],
         "A safety check holds it": [partial(start, counted_rows=396), guard],
         "That check gives no count": [partial(start, counted_rows=396), partial(guard, check=Check.NO_IMPORT)],

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.html import format_html
 
 from exports.admin.base.formats import moment_tag
@@ -27,6 +28,7 @@ from exports.files.safety import COUNTING_CHECKS, Finding
 from exports.models import Hold
 from exports.operations import health
 from exports.queries import evidence_text
+from exports.queries.attention import STALLED_AFTER
 from exports.queries.evidence_text import NOTHING_SENT
 from exports.queries.holds import ActiveHold
 from exports.states import UNDELIVERED, FailureReason, Status
@@ -55,6 +57,8 @@ def list_prospects(steps: NextSteps) -> Iterator[str]:
         if health.find_obstacle(health.Work.EXPORTS, outages):
             url = reverse("admin:health")
             yield format_html('It cannot start while <a href="{}">a part of our system</a> is down.', url)
+        elif job.created_at < timezone.now() - STALLED_AFTER:
+            yield health.hint_at_signing_key(job.destination)
 
     creation = situation.history.request
     # After a change of partner, another contract decides who is selected.

@@ -1,5 +1,6 @@
 """The first step of the contract editor for an SFTP partner."""
 
+import re
 from collections.abc import Mapping
 from typing import Any, Final
 
@@ -28,6 +29,7 @@ from exports.transports.sftp.connections import fetch_host_key
 from exports.transports.sftp.host_keys import describe_host_key
 
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
+_PRIVATE_KEY: Final = re.compile("PRIVATE KEY|PuTTY-User-Key-File")
 
 
 class SftpForm(ConnectionForm):
@@ -99,6 +101,10 @@ class SftpForm(ConnectionForm):
 
     def clean(self) -> None:
         """Combine the host keys that the user selected with any that were pasted, and validate the SFTP credential."""
+        if _PRIVATE_KEY.search(self["pasted_host_keys"].data or ""):
+            self.discard_input(
+                "pasted_host_keys", "This is a private key, so it was not saved. Paste the server's public key."
+            )
         pasted = filter(str.strip, self.cleaned_data.get("pasted_host_keys", "").splitlines())
         self.terms["host_keys"] = [*self.cleaned_data.get("host_keys", ()), *pasted]
         if not self.terms["host_keys"]:
