@@ -21,7 +21,7 @@ from exports.models import ClientScope, ExportJob, IdentifierList, ImportMode, I
 from exports.queries.exports import as_uuid
 
 _MODE_HELP: Final = "`merge` adds entries. `full` also removes those that are missing."
-_AGE_HELP: Final = "Exports that use the list are held once its last import is older. Null for no limit."
+_AGE_HELP: Final = "Exports that use the list are held once its data is older. Null for no limit."
 
 
 class ListChangeBody(StrictSerializer):
@@ -61,7 +61,9 @@ class ListSerializer(serializers.ModelSerializer[IdentifierList]):
     """A named set of identifiers of one kind. `version` is 0 until its first import, and increases when it changes."""
 
     tenant = serializers.SlugField(source="tenant.slug")
-    is_outdated = serializers.BooleanField(help_text="Whether the last import is older than the maximum age.")
+    is_outdated = serializers.BooleanField(
+        help_text="Whether the data, whose time is `filled_at`, is older than the maximum age."
+    )
     contracts = serializers.SerializerMethodField()
 
     class Meta:

@@ -42,7 +42,7 @@ class Check(StrEnum):
     TOO_LONG = "too_long"  # values that exceed the maximum length of the column whose header is `field`
     STALE_IMPORT = "stale_import"  # hours since the last import; the contract's limit
     NO_IMPORT = "no_import"
-    STALE_LIST = "stale_list"  # days since the last import of the list named `field`; its maximum age
+    STALE_LIST = "stale_list"  # age in days of the data of the list named `field`; its maximum age
     UNFILLED_LIST = "unfilled_list"
     IMPORT_WAITING = "import_waiting"
     IMPORT_FAILED = "import_failed"

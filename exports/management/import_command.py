@@ -99,7 +99,7 @@ class ImportCommand(BaseCommand):
         layout = ImportSettings(
             is_json_lines=unpacked_name.endswith((".jsonl", ".ndjson")),
             delimiter=_DELIMITERS_BY_NAME.get(options["delimiter"]),
-            sheet=options["sheet"],
+            sheet=options["sheet"] or None,
             encoding=options["encoding"],
             header_line=options["header_line"],
             default_country=options["default_country"],

@@ -73,6 +73,7 @@ class Resolution(models.TextChoices):
 
 
 IS_OPEN_FAILURE: Final = models.Q(status=ImportStatus.FAILED.value, resolution=Resolution.NONE.value)
+NEEDS_DECISION: Final = models.Q(status__in=PAUSED_STATUSES) | IS_OPEN_FAILURE
 
 
 class StallCause(models.TextChoices):

@@ -42,7 +42,7 @@ from exports.imports.reading.charsets import GUESSED, find_guess
 from exports.imports.repeats import find_uploads, inherit_choices, list_earlier_guesses
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
-from exports.models.imports import ACTIVE_STATUSES, IS_OPEN_FAILURE, PAUSED_STATUSES
+from exports.models.imports import ACTIVE_STATUSES, NEEDS_DECISION, PAUSED_STATUSES
 from exports.queries.keyset import Keyset
 
 MAX_ATTENTION_ITEMS: Final = 20
@@ -125,7 +125,7 @@ def _list_own_targets(request: HttpRequest) -> list[str]:
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     if not may(request, "view_contactimport"):
         return
-    records = ContactImport.objects.filter(IS_OPEN_FAILURE | Q(status__in=PAUSED_STATUSES))
+    records = ContactImport.objects.filter(NEEDS_DECISION)
     records = records.filter(target__in=_list_own_targets(request))
     is_own_preview = Q(status__in=PAUSED_STATUSES, needs_review=True, created_by=actor_name(request.user))
     records = records.exclude(is_own_preview, created_at__gt=Now() - PREVIEW_GRACE)

@@ -1,13 +1,13 @@
 """The pages for viewing, creating, filling and deleting lists."""
 
 from pathlib import PurePath
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from django import forms
 from django.contrib import messages
 from django.core.exceptions import BadRequest, ValidationError
 from django.db import OperationalError, transaction
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, OuterRef, Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
@@ -15,6 +15,7 @@ from django.utils import timezone
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, may, require_permission
 from exports.admin.base.colleagues import advise
+from exports.admin.base.formats import counted
 from exports.admin.base.lists import paginate
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import REFRESH_HEADER, FormPage, Page, RecordType
@@ -37,6 +38,7 @@ from exports.contacts.lists import (
 )
 from exports.files.list_conditions import count_on_list
 from exports.imports.lists import import_recipients
+from exports.imports.reading.omissions import HIDDEN_ROWS, UNREAD_SHEETS
 from exports.models import (
     AuthorizedFile,
     CreationRequest,
@@ -49,12 +51,14 @@ from exports.models import (
     StoredFile,
 )
 from exports.models.audit import format_contact_numbers
+from exports.models.imports import NEEDS_DECISION
 from exports.queries.keyset import Keyset
 from exports.states import Status
 from exports.support.dates import format_day
 
 MAX_OFFERED_EXPORTS: Final = 100
 MAX_WARNINGS: Final = 3
+MAX_UNDECIDED: Final = 20
 LIST: Final = RecordType(IdentifierList.objects.all(), "tenant_id", navigation.LISTS, "list")
 
 _FILE_HELP: Final = (
@@ -68,7 +72,7 @@ class ListSettingsForm(forms.Form):
         min_value=1,
         max_value=MAX_AGE_DAYS,
         required=False,
-        help_text="Exports that use the list are held once its last import is older than this.",
+        help_text="Exports that use the list are held once its data is older than this.",
     )
 
 
@@ -190,6 +194,12 @@ def _submit(view: Page[Any], form: ListFileForm, target: IdentifierList, mode: I
     )
 
 
+class IncompleteImport(NamedTuple):
+    item: ImportSummary
+    omissions: list[str]
+    advice: str
+
+
 class ListView(Page[IdentifierList]):
     parent = LIST
     permission = "view_identifierlist"
@@ -200,6 +210,7 @@ class ListView(Page[IdentifierList]):
         page = paginate(self.request, imports, Keyset(("created_at", "id")))
         latest = imports.order_by("-created_at").first()
         completed = imports.filter(status=ImportStatus.COMPLETED).order_by("-created_at").first()
+        undecided = imports.filter(NEEDS_DECISION).order_by("-created_at")
         unused_columns = []
         # If a missing header went undetected, the column names are someone's values.
         if completed and may(self.request, "view_contact"):
@@ -208,13 +219,18 @@ class ListView(Page[IdentifierList]):
         matched = self._count_matches()
         if matched is not None and ListKind(self.record.kind).is_postal:
             kwargs |= self._count_doubtful_matches()
-        if self.record.is_outdated:
-            kwargs["age_advice"] = self._advise("import it again")
+        if self.record.max_age_days and self.record.is_outdated:
+            max_age = counted(self.record.max_age_days, "day")
+            kwargs["age_advice"] = self._advise(
+                f"replace the list with a complete file that is less than {max_age} old"
+            )
         if kwargs.get("large_buildings"):
             kwargs["flats_advice"] = self._advise("add the flats to the file, and replace the list")
         has_exemptions = kwargs.get("spared") or kwargs.get("released")
         return super().get_context_data(
             target=self.record,
+            undecided=[ImportSummary(record) for record in undecided[:MAX_UNDECIDED]],
+            more_undecided=undecided[MAX_UNDECIDED:].count(),
             incomplete=self._list_incomplete(),
             contracts=find_contracts([self.record])[self.record.id],
             schedules=find_schedules(self.record),
@@ -230,13 +246,34 @@ class ListView(Page[IdentifierList]):
     def _advise(self, step: str) -> str:
         return advise(self.request, self.record.tenant_id, "change_identifierlist", step)
 
-    def _list_incomplete(self) -> list[ImportSummary]:
-        """Return the latest imports with unusable rows. Those people stay off the list until it is replaced."""
+    def _list_incomplete(self) -> list[IncompleteImport]:
+        """Return the latest imports that left rows out. Those people stay off the list until it is replaced."""
         imports = self.record.imports.filter(status=ImportStatus.COMPLETED).defer("sample", "problems", "settings")
         imports = imports.order_by("-finished_at")
         if replacement := imports.filter(mode=ImportMode.FULL).first():
             imports = imports.filter(finished_at__gte=replacement.finished_at)
-        return [ImportSummary(record) for record in imports.filter(unreadable__gt=0)[:MAX_WARNINGS]]
+        incomplete = imports.annotate(
+            has_hidden_rows=Q(notes__icontains=HIDDEN_ROWS),
+            # Whoever names a sheet means to leave the others.
+            has_unread_sheets=Q(notes__icontains=UNREAD_SHEETS) & ~Q(settings__has_key="sheet"),
+        ).filter(Q(unreadable__gt=0) | Q(has_hidden_rows=True) | Q(has_unread_sheets=True))
+
+        warnings = []
+        for record in incomplete[:MAX_WARNINGS]:
+            item = ImportSummary(record)
+            omissions = []
+            if record.unreadable:
+                omissions.append(f"Rows of {item.name} that could not be used: {record.unreadable:,}.")
+            if record.has_hidden_rows:
+                omissions.append(f"{item.name} has hidden rows, which were not imported.")
+            if record.has_unread_sheets:
+                omissions.append(f"{item.name} has further sheets, which were not imported.")
+
+            advice = ""
+            if record.has_hidden_rows or record.has_unread_sheets:
+                advice = self._advise("replace the list with one sheet that has the complete list and no hidden rows")
+            warnings.append(IncompleteImport(item, omissions, advice))
+        return warnings
 
     def _count_matches(self) -> int | None:
         """Return None while the page refreshes itself for an import, or if counting takes too long."""

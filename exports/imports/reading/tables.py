@@ -18,6 +18,7 @@ from exports.contacts.values import MAX_HEADER_LENGTH
 from exports.import_settings import NULL_MARKERS, ImportSettings
 from exports.imports.reading.aliases import KNOWN_HEADERS, count_known_headers, simplify
 from exports.imports.reading.irregular_rows import RowLog, RowRepair
+from exports.imports.reading.omissions import HIDDEN_ROWS
 from exports.imports.reading.readers import (
     DECIMAL_POINT,
     MAX_SAMPLE_ROWS,
@@ -133,7 +134,7 @@ class _Sheet(Table):
             log.skip(line, "the row is hidden")
         if count := len(self.reader.hidden_lines):
             self.hidden_rows = count
-            self.notes.append(f"Hidden or filtered rows were not imported: {count:,}. To import them, unhide them.")
+            self.notes.append(f"{HIDDEN_ROWS} {count:,}. To import them, unhide them.")
 
     def _drop_footer(self, id_index: int, log: RowLog) -> Iterator[Batch]:
         """Yield the rows above the footer. The last rows are kept back until the end of the file is known."""

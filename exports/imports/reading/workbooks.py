@@ -19,6 +19,7 @@ from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
 from exports.contacts.values import MAX_COLUMNS, MAX_FILE_BYTES, MAX_LINE_LENGTH, NO_RESULT
 from exports.errors import ExportError
 from exports.imports.reading.number_formats import display_number
+from exports.imports.reading.omissions import UNREAD_SHEETS
 from exports.support.isolation import limit_cpu
 
 MAX_LOADED_BYTES: Final = 50 * 1024 * 1024
@@ -46,8 +47,9 @@ def read_sheet(file: IO[bytes], sheet: str | None) -> Iterator[Message]:
     limit_cpu(MAX_CPU_SECONDS)
     workbook = _Workbook(zipfile.ZipFile(file), file.seek(0, io.SEEK_END))
     name = workbook.choose_sheet(sheet)
-    if others := [other for other in workbook.sheets if other != name]:
-        yield "note", f"The sheet {_quote([name])} was read. Not read: {_quote(others)}."
+    if others := [other for other in workbook.sheets if other != name and not workbook.is_empty(other)]:
+        yield "note", f"The sheet {_quote([name])} was read. {UNREAD_SHEETS} {_quote(others)}."
+    limit_cpu(MAX_CPU_SECONDS)
     yield from workbook.read_rows(name)
 
 
@@ -91,6 +93,19 @@ class _Workbook:
             if name.casefold() == wanted.casefold():
                 return name
         raise ExportError(f"The workbook has no sheet {_quote([wanted])}. {advice}")
+
+    def is_empty(self, sheet: str) -> bool:
+        """Return whether a sheet is known to have no values. Its cells may still be formatted."""
+        try:
+            with self._open(self.sheets[sheet]) as file:
+                for _, element in iterparse(file):  # noqa: S314 - memory and CPU time are limited
+                    if element.tag.rpartition("}")[2] == "row":
+                        if any(self._read_cell(cell) != "" for cell in element):
+                            return False
+                        element.clear()
+        except Exception:  # noqa: BLE001 - a damaged or huge sheet must not fail the import of another
+            return False
+        return True
 
     def read_rows(self, sheet: str) -> Iterator[Message]:
         member = self._members[self.sheets[sheet]]

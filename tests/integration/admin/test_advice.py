@@ -156,7 +156,7 @@ def _lose_outcome(partner: Destination) -> str:
 @pytest.mark.parametrize(
     ("prepare", "role", "advice"),
     [
-        (_outdate_list, MANAGERS, "Ask {} to import it again."),
+        (_outdate_list, MANAGERS, "Ask {} to replace the list with a complete file that is less than 1 day old."),
         (_miss_run, "Export operators", "Ask {} to start an export to catch up."),
         (_pause_import, MANAGERS, "Ask {} to review this import."),
         (_lose_outcome, "Reconciliation staff", "Then tell {}, who can record the answer."),
