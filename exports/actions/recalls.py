@@ -15,7 +15,7 @@ from exports.states import Status
 def open_recall(request: CancellationRequest, *, is_mistake_report: bool, is_bulk: bool) -> None:
     """Open a recall for a request with the outcome `TooLate`.
 
-    An old export gets one only if a user cancels it on its own page, or while its outcome is unknown. A client,
+    An old export gets one only if its outcome is unknown, or if a user cancels it on its own page. A client,
     a filter or a tick in a list's header can sweep up years of good deliveries.
     """
     is_from_console = ActorKind.USER.matches(request.requested_by)

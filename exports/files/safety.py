@@ -86,7 +86,7 @@ _NO_DEFAULT_COUNTRY: Final = (
 )
 _NO_ANNIVERSARY: Final = (
     "If nobody has an anniversary this time, cancel the export: it will not take a later day's people, and it blocks "
-    "any later runs of its schedule. To need nobody on such days, turn on “Send empty files”, which covers the whole "
+    "any later runs of its schedule. To avoid this hold in future, turn on “Send empty files”, which covers the whole "
     "contract. If the anniversary is a condition of the contract, also turn off “Hold on a large change in size”."
 )
 

@@ -292,6 +292,14 @@ class Waiting:
     held: ActiveHold | None
 
 
+def find_queued_for(duration: timedelta) -> QuerySet[Any]:
+    """Return the queued exports that have waited longer than `duration`, each with the `start` of its wait."""
+    # An export that was delayed on purpose only starts to wait when its delay ends.
+    delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)
+    start = Coalesce(delay.values(end=Coalesce("ended_at", "until")).order_by("-end")[:1], "created_at")
+    return ExportJob.objects.annotate(start=start).filter(status=Status.QUEUED, start__lt=Now() - duration)
+
+
 def find_waiting(scope: TenantScope) -> list[Waiting]:
     """Return a summary of the waiting exports at each destination, longest wait first.
 
@@ -299,12 +307,7 @@ def find_waiting(scope: TenantScope) -> list[Waiting]:
     whole destination.
     """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
-    # An export that was delayed on purpose only starts to wait when its delay ends.
-    delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)
-    start = Coalesce(delay.values(end=Coalesce("ended_at", "until")).order_by("-end")[:1], "created_at")
-    queued = ExportJob.objects.annotate(start=start).filter(
-        ~Exists(own_hold), destination_id=OuterRef("id"), status=Status.QUEUED, start__lt=Now() - MIN_WAIT
-    )
+    queued = find_queued_for(MIN_WAIT).filter(~Exists(own_hold), destination_id=OuterRef("id"))
     start_times = ArraySubquery(queued.order_by("woken_at").values("start")[:MAX_WAITING])
     annotated = scope.narrow(Destination.objects.annotate(start_times=start_times))
     destinations = [destination for destination in annotated if destination.start_times]

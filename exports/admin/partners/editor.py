@@ -130,7 +130,7 @@ class StepView(EditorPage):
     - `goto` saves the input, even if it is invalid, and opens another step or the partner's page.
     - The Continue button saves the input, and opens the next step if the input is valid.
 
-    If the form has discarded an input, each button acts like Continue, because no later page could show that error.
+    If the form has discarded an input, `edit` and `goto` act like Continue: no later page could show that error.
     """
 
     stale_guard = StaleGuard.CUSTOM  # See `base_values`.

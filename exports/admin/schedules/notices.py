@@ -29,7 +29,7 @@ def describe_conflict(request: HttpRequest, schedule: Schedule) -> Notice | None
         return None
     if schedule.next_run_at is None:
         return Notice("grey", "As it is, this schedule's exports would be rejected.", (conflict,))
-    return Notice("red", "This schedule's exports are rejected.", (conflict, _advise_mending(request, schedule)))
+    return Notice("red", "This schedule's exports are rejected.", (conflict, _advise_correction(request, schedule)))
 
 
 def list_rejected_schedules(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -37,12 +37,12 @@ def list_rejected_schedules(request: HttpRequest, scope: TenantScope) -> Iterato
         return
     for rejected in list_rejected(scope):
         schedule = rejected.schedule
-        summary = f"{rejected.describe()} {_advise_mending(request, schedule)}"
+        summary = f"{rejected.describe()} {_advise_correction(request, schedule)}"
         url = schedule_url(schedule) if may(request, "view_schedule") else ""
         yield AttentionItem("red", "Schedule", schedule.destination.name, summary, None, "Open schedule", url)
 
 
-def _advise_mending(request: HttpRequest, schedule: Schedule) -> str:
+def _advise_correction(request: HttpRequest, schedule: Schedule) -> str:
     step = "correct and save the schedule, or disable it"
     return advise(request, schedule.destination.tenant_id, "change_schedule", step)
 

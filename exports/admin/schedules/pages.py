@@ -1,5 +1,6 @@
 """Pages that list and edit schedules, and show their upcoming and recent runs."""
 
+from collections.abc import Sequence
 from itertools import islice
 from typing import Any, ClassVar
 from zoneinfo import ZoneInfo
@@ -7,7 +8,7 @@ from zoneinfo import ZoneInfo
 from django.contrib import admin, messages
 from django.core.exceptions import ValidationError
 from django.db import transaction
-from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.db.models import OuterRef, QuerySet, Subquery
 from django.forms import BaseForm
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
@@ -25,18 +26,18 @@ from exports.actions.schedule_checks import (
 )
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
-from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.lists import ConsoleAdmin, KeysetChangeList
 from exports.admin.base.request_ids import SingleUseFormMixin
 from exports.admin.base.stale_forms import StaleGuard, make_digest
 from exports.admin.base.views import Notice, RecordType
 from exports.admin.conditions import list_idle_exclusions
+from exports.admin.same_mailing import list_exports
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.schedules.notices import describe_conflict, offer_cancellation, schedule_url
 from exports.admin.selections import SelectionFormView, describe_selection, get_audience
-from exports.admin.status_text import BADGES
 from exports.contacts.fields import get_fields
 from exports.files.selections import list_schedule_conditions, save_selection
-from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
+from exports.models import AuditEntry, Destination, ExportJob, RunOutcome, Schedule, ScheduleRun, Selection
 from exports.queries.keyset import Keyset
 from exports.support.dates import format_zoned
 
@@ -60,9 +61,11 @@ def _refuse_overlap(saved: Schedule) -> None:
         raise ValidationError(format_html(text, overlap.describe(), schedule_url(overlap.other)))
 
 
-def _label_run(outcome: str, export_status: str | None) -> str:
-    """Return the status of a run's export. Without one, which retention may have deleted, return its own outcome."""
-    return BADGES[export_status].label if export_status else RunOutcome(outcome).label
+def _label_runs(runs: Sequence[ScheduleRun]) -> dict[ScheduleRun, str]:
+    """Return the status of each run's export, as its badge has it, or else why the run has started none."""
+    jobs = ExportJob.objects.select_related("destination").filter(id__in=[run.job_id for run in runs if run.job_id])
+    labels = {export.history.job.id: export.badge.label for export in list_exports(list(jobs))}
+    return {run: labels[run.job_id] if run.job_id in labels else RunOutcome(run.outcome).label for run in runs}
 
 
 class ScheduleFormView(SelectionFormView):
@@ -177,7 +180,7 @@ class ScheduleView(ScheduleFormView):
         if first := schedule.next_run_at:
             upcoming = [first, *islice(schedule.due_times(first), MAX_UPCOMING_RUNS - 1)]
 
-        runs = schedule.runs.annotate(export_status=F("job__status")).order_by("-due_at")[:MAX_RECENT_RUNS]
+        runs = list(schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS])
         return super().get_context_data(
             schedule=schedule,
             conflict=describe_conflict(self.request, schedule),
@@ -185,12 +188,14 @@ class ScheduleView(ScheduleFormView):
             narrowed_by=describe_selection(schedule.selection) if schedule.selection else [],
             idle_exclusions=self._list_idle_exclusions(),
             upcoming=upcoming,
-            runs=[(run, _label_run(run.outcome, run.export_status)) for run in runs],
+            runs=_label_runs(runs).items(),
             history=AuditEntry.objects.about(schedule),
             **kwargs,
         )
 
     def _list_idle_exclusions(self) -> list[str]:
+        if "preview" in self.request.POST:  # It would read the contacts on each keystroke, and not show the result.
+            return []
         fields = get_fields(self.record.destination.tenant_id)
         return list_idle_exclusions(self.request, list_schedule_conditions([self.record]), fields)
 
@@ -224,6 +229,18 @@ class ScheduleView(ScheduleFormView):
         return rows.get()
 
 
+class ScheduleChangeList(KeysetChangeList):
+    def load_page(self, request: HttpRequest, rows: QuerySet[Any]) -> list[Any]:
+        """Give each schedule its `last_run_label`, without a query for each."""
+        latest = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at").values("id")[:1]
+        schedules: list[Any] = super().load_page(request, rows.annotate(last_run_id=Subquery(latest)))
+        runs = ScheduleRun.objects.filter(id__in=[schedule.last_run_id for schedule in schedules])
+        labels = {run.schedule_id: label for run, label in _label_runs(list(runs)).items()}
+        for schedule in schedules:
+            schedule.last_run_label = labels.get(schedule.id, "—")
+        return schedules
+
+
 class ScheduleAdmin(ConsoleAdmin):
     keyset = Keyset(("id",))
     tenant_path = SCHEDULE.tenant_path
@@ -233,12 +250,8 @@ class ScheduleAdmin(ConsoleAdmin):
     empty_text = "No schedules yet. A schedule exports to a partner automatically."
     routes = (("add/", AddScheduleView, "add"), ("<uuid:pk>/change/", ScheduleView, "change"))
 
-    def get_queryset(self, request: HttpRequest) -> QuerySet[Schedule]:
-        runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
-        schedules: QuerySet[Schedule] = super().get_queryset(request)
-        return schedules.annotate(
-            last_outcome=Subquery(runs.values("outcome")[:1]), last_status=Subquery(runs.values("job__status")[:1])
-        )
+    def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[KeysetChangeList]:  # noqa: ARG002 - the framework's signature
+        return ScheduleChangeList
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
         if not AddScheduleView.is_allowed(request):
@@ -274,4 +287,4 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description="last run")
     def last_run(self, schedule: Any) -> str:
-        return _label_run(schedule.last_outcome, schedule.last_status) if schedule.last_outcome else "—"
+        return str(schedule.last_run_label)

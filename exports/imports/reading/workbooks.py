@@ -103,7 +103,7 @@ class _Workbook:
                         if any(self._read_cell(cell) != "" for cell in element):
                             return False
                         element.clear()
-        except Exception:  # noqa: BLE001 - a damaged or huge sheet must not fail the import of another
+        except Exception:  # noqa: BLE001 - a damaged sheet must not fail the import of another
             return False
         return True
 

@@ -154,6 +154,7 @@ def test_day_without_birthdays_does_not_take_a_later_one(partner: PartnerAccount
 
     assert Hold.objects.get(job_id=empty.id).ended_at is None
     operator = shop.sign_in_as("Export operators")
+    assert "On hold" in text_of(operator.get("/admin/exports/schedule/"))
     advice = text_of(operator.get(export_url(empty.id)))
     for step in ("cancel the export", "turn on “Send empty files”", "turn off “Hold on a large change in size”"):
         assert step in advice

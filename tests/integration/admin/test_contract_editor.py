@@ -602,11 +602,13 @@ def test_private_key_pasted_as_a_host_key_is_neither_stored_nor_shown(
 ) -> None:
     activate(destination)
     key = generate_private_key(KeyType.ED25519)
+    without_markers = "\n".join(key.splitlines()[1:-1])
 
-    refused = submit_form(ann, url(destination), pasted_host_keys=key, goto="change")
+    for pasted in (key, without_markers):
+        refused = submit_form(ann, url(destination), pasted_host_keys=pasted, goto="change")
 
-    assert "This is a private key" in text_of(refused)
-    assert not reveals(key, refused)
+        assert "is not a usable public key, and is not saved" in text_of(refused)
+        assert not reveals(key, refused)
 
 
 def test_help_says_what_signing_and_acknowledgments_need(ann: RoleClient, destination: Destination) -> None:

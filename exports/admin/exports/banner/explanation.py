@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from typing import Final
 
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.html import format_html
 
 from exports.admin.base.formats import moment_tag
@@ -28,7 +27,7 @@ from exports.files.safety import COUNTING_CHECKS, Finding
 from exports.models import Hold
 from exports.operations import health
 from exports.queries import evidence_text
-from exports.queries.attention import STALLED_AFTER
+from exports.queries.attention import STALLED_AFTER, find_queued_for
 from exports.queries.evidence_text import NOTHING_SENT
 from exports.queries.holds import ActiveHold
 from exports.states import UNDELIVERED, FailureReason, Status
@@ -57,7 +56,7 @@ def list_prospects(steps: NextSteps) -> Iterator[str]:
         if health.find_obstacle(health.Work.EXPORTS, outages):
             url = reverse("admin:health")
             yield format_html('It cannot start while <a href="{}">a part of our system</a> is down.', url)
-        elif job.created_at < timezone.now() - STALLED_AFTER:
+        elif find_queued_for(STALLED_AFTER).filter(id=job.id).exists():
             yield health.hint_at_signing_key(job.destination)
 
     creation = situation.history.request

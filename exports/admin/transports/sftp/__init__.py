@@ -1,8 +1,7 @@
 """The first step of the contract editor for an SFTP partner."""
 
-import re
 from collections.abc import Mapping
-from typing import Any, Final
+from typing import Any, Final, cast
 
 from django import forms
 from django.contrib import messages
@@ -26,10 +25,9 @@ from exports.transports.sftp.client.keys import (
     get_public_key,
 )
 from exports.transports.sftp.connections import fetch_host_key
-from exports.transports.sftp.host_keys import describe_host_key
+from exports.transports.sftp.host_keys import check_host_key, describe_host_key, split_host_keys
 
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
-_PRIVATE_KEY: Final = re.compile("PRIVATE KEY|PuTTY-User-Key-File")
 
 
 class SftpForm(ConnectionForm):
@@ -101,12 +99,7 @@ class SftpForm(ConnectionForm):
 
     def clean(self) -> None:
         """Combine the host keys that the user selected with any that were pasted, and validate the SFTP credential."""
-        if _PRIVATE_KEY.search(self["pasted_host_keys"].data or ""):
-            self.discard_input(
-                "pasted_host_keys", "This is a private key, so it was not saved. Paste the server's public key."
-            )
-        pasted = filter(str.strip, self.cleaned_data.get("pasted_host_keys", "").splitlines())
-        self.terms["host_keys"] = [*self.cleaned_data.get("host_keys", ()), *pasted]
+        self.terms["host_keys"] = [*self.cleaned_data.get("host_keys", ()), *self._read_pasted_keys()]
         if not self.terms["host_keys"]:
             self.add_error("host_keys", "Select the server's host key, or paste it.")
 
@@ -118,6 +111,17 @@ class SftpForm(ConnectionForm):
             if not (self.secret or self.terms.get("credential_id")):
                 self.add_error("password", "Enter a password or a private key, or generate a key pair.")
         super().clean()
+
+    def _read_pasted_keys(self) -> list[str]:
+        """Discard anything but public keys. It may be a private key, even without the line that says so."""
+        lines = filter(str.strip, self.cleaned_data.get("pasted_host_keys", "").splitlines())
+        try:
+            return [check_host_key(key) for key in cast("list[str]", split_host_keys(list(lines)))]
+        except ValueError as error:
+            self.discard_input(
+                "pasted_host_keys", f"{error} What you pasted is not a usable public key, and is not saved."
+            )
+            return []
 
     def _read_secret(self) -> Secret | None:
         parts = {name: self.cleaned_data.get(name, "").replace("\r\n", "\n") for name in SECRET_INPUTS}
