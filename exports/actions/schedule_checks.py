@@ -98,7 +98,7 @@ class Overlap(NamedTuple):
     def describe(self) -> str:
         return (
             f"The {_name(self.schedule)} and the {_name(self.other)} would both send the same contacts on "
-            f"{_format_run(self.due_at, self.schedule)}. Change the times of one, or disable it."
+            f"{_format_run(self.due_at, self.schedule)}. Keep only one of them, or give them different days."
         )
 
 

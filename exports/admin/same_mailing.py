@@ -133,6 +133,8 @@ def describe_other(mailing: Mailing, other: History, *, is_same_mailing: bool) -
         headline = _describe_same_people(mailing, other)
     elif job.status in DROPPED:
         headline = "This mailing was sent before a restore or failover. Its file was found at the partner."
+    elif withdrawal and job.status == Status.COMPLETED:
+        headline = f"This mailing was withdrawn, but {partner} may still have it."
     elif difference:
         headline = f"Another export to {partner} has the same selection."
     elif job.status in (Status.OUTCOME_UNKNOWN, Status.FAILED) or find_contradiction(job, other.late_events):
@@ -143,8 +145,6 @@ def describe_other(mailing: Mailing, other: History, *, is_same_mailing: bool) -
         headline = f"This mailing to {partner} is already in progress."
     elif mailing.destination.traits.stores_files:
         headline = "This mailing has already been prepared for download."
-    elif withdrawal:
-        headline = f"This mailing was withdrawn, but {partner} may still have it."
     else:
         headline = f"{partner} already has this mailing."
     return format_html(

@@ -6,7 +6,7 @@ with NULL never matches, so bad data excludes a contact instead of including it.
 
 import calendar
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime, timedelta
 from typing import Final
 from zoneinfo import ZoneInfo
@@ -124,20 +124,15 @@ def _compose_comparison(
             f"{field.label} has the type {field.type}.", f"Choose one of these comparisons: {allowed}."
         )
 
-    is_anniversary = condition.operator in ANNIVERSARIES
-    start = datetime.now(ZoneInfo(time_zone)).date()
-    if is_anniversary and anniversary_day:
-        start = anniversary_day
+    today = datetime.now(ZoneInfo(time_zone)).date()
     operands: list[str] = []
     for text in condition.values:
-        operands += list_operands(text, condition.operator, field, start)
+        operands += list_operands(text, condition.operator, field, today)
 
     template = _TEMPLATES[condition.operator]
-    if is_anniversary:
-        if operands:  # "Within n days", whose operand is the last of those days.
-            end = date.fromisoformat(operands[0])
-        else:
-            start, end = _get_month(condition.operator, start)
+    start = today
+    if condition.operator in ANNIVERSARIES:
+        start, end = _get_period(condition, anniversary_day or today)
         operands = _list_anniversaries(start, end)
     if condition.include_empty:
         template += " OR {original} IS NULL"
@@ -149,10 +144,25 @@ def _compose_comparison(
     )
 
 
-def _get_month(operator: Operator, today: date) -> tuple[date, date]:
-    """Return the first and the last day of this month or the next."""
-    first = today.replace(day=1)
-    if operator is Operator.ANNIVERSARY_NEXT_MONTH:
+def have_other_anniversaries(entries: Iterable[FilterEntry], day: date, other_day: date) -> bool:
+    """Return whether an anniversary condition keeps the files of two days from having any contact in common."""
+    for entry in entries:
+        # A group, or "or empty", lets other contacts through as well.
+        if isinstance(entry, Condition) and entry.operator in ANNIVERSARIES and not entry.include_empty:
+            ours = _list_anniversaries(*_get_period(entry, day))
+            theirs = _list_anniversaries(*_get_period(entry, other_day))
+            if set(ours).isdisjoint(theirs):
+                return True
+    return False
+
+
+def _get_period(condition: Condition, day: date) -> tuple[date, date]:
+    """Return the first and the last day that a valid anniversary condition covers, counting from `day`."""
+    if condition.operator is Operator.ANNIVERSARY_WITHIN_DAYS:
+        return day, day + timedelta(days=int(condition.values[0]))
+
+    first = day.replace(day=1)
+    if condition.operator is Operator.ANNIVERSARY_NEXT_MONTH:
         first = (first + timedelta(days=31)).replace(day=1)
     _, days_in_month = calendar.monthrange(first.year, first.month)
     return first, first.replace(day=days_in_month)

@@ -85,9 +85,9 @@ _NO_DEFAULT_COUNTRY: Final = (
     "A contact manager can import them again, with their “Default country” in the mapping."
 )
 _NO_ANNIVERSARY: Final = (
-    "If nobody has an anniversary this time, cancel the export: it will not take a later day's people, and it blocks "
-    "any later runs of its schedule. To avoid this hold in future, turn on “Send empty files”, which covers the whole "
-    "contract. If the anniversary is a condition of the contract, also turn off “Hold on a large change in size”."
+    "A held export blocks the later runs of its schedule. If nobody has an anniversary this time, waiting will "
+    "not help, so cancel the export. To avoid such holds, turn on “Send empty files”, which covers the whole contract. "
+    "If the anniversary is a condition of the contract, also turn off “Hold on a large change in size”."
 )
 
 

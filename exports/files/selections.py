@@ -6,7 +6,6 @@ A one-off selection limits a single export to some of the contacts that the part
 import json
 import uuid
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from contextlib import suppress
 from datetime import date
 from typing import Final, NamedTuple, TypeVar
 from uuid import UUID
@@ -99,14 +98,16 @@ def get_conditions(selection: Selection) -> tuple[FilterEntry, ...]:
     return _parse(_CONDITIONS, selection.conditions)
 
 
+def list_valid_conditions(selection: Selection | None) -> tuple[FilterEntry, ...]:
+    """Like `get_conditions()`, but return none for an invalid selection, which sends nobody."""
+    try:
+        return get_conditions(selection) if selection else ()
+    except SelectionError:
+        return ()
+
+
 def list_schedule_conditions(schedules: Iterable[Schedule]) -> list[FilterEntry]:
-    """Return the schedules' own conditions. Those of an invalid selection are omitted, because it sends nobody."""
-    conditions: list[FilterEntry] = []
-    for schedule in schedules:
-        if schedule.selection:
-            with suppress(SelectionError):
-                conditions += get_conditions(schedule.selection)
-    return conditions
+    return [entry for schedule in schedules for entry in list_valid_conditions(schedule.selection)]
 
 
 def uses_list(export: ExportForPolicy, name: str) -> bool:
@@ -115,8 +116,7 @@ def uses_list(export: ExportForPolicy, name: str) -> bool:
     if contract := read_contract(export.contract_id):
         entries += contract.filters
     if export.selection_id:
-        with suppress(SelectionError):  # Such an export is rejected.
-            entries += get_conditions(Selection.objects.defer("numbers").get(id=export.selection_id))
+        entries += list_valid_conditions(Selection.objects.defer("numbers").get(id=export.selection_id))
     return any(name in condition.values for condition in find_list_conditions(entries))
 
 

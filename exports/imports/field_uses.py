@@ -6,7 +6,7 @@ from uuid import UUID
 
 from exports.contacts.conditions import Condition, walk
 from exports.contracts.versions import read_contract
-from exports.files.selections import list_schedule_conditions
+from exports.files.selections import list_valid_conditions
 from exports.models import Destination, Schedule
 
 
@@ -28,7 +28,7 @@ def list_field_uses(tenant_id: UUID) -> Iterator[FieldUse]:
 
     enabled = Schedule.objects.filter(destination__in=destinations).exclude(next_run_at=None)
     for schedule in enabled.select_related("selection", "destination"):
-        for condition in walk(list_schedule_conditions([schedule])):
+        for condition in walk(list_valid_conditions(schedule.selection)):
             yield FieldUse(condition, schedule.destination.name, schedule.time_zone, is_in_contract=False)
 
 

@@ -2,6 +2,7 @@
 
 The protocol never sends one export twice, but two exports can send the same people: they have the same partner and
 equal selections, or none. That is enough to ask before sending, because one mailing may have been given two names.
+Two scheduled runs do not send the same people if their anniversaries fall on different days.
 
 An export sends the same mailing if it also has its name and all its per-export values, such as a campaign code. It may
 have more values, because a contract can gain a column. Only such an export makes up for a failed one.
@@ -10,12 +11,13 @@ have more values, because a contract can gain a column. Only such an export make
 import json
 import math
 from collections import defaultdict
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any, Final
 from uuid import UUID
+from zoneinfo import ZoneInfo
 
 from django.db.models import Exists, OuterRef
 from django.utils import timezone
@@ -24,7 +26,9 @@ from exports.choices import Operator
 from exports.contacts.conditions import ANNIVERSARIES, ANNIVERSARY_MONTHS, WITH_DAYS, read_stored, walk
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import CleanedUp, encode
-from exports.models import CreationRequest, Destination, ExportAttemptEvent, ExportJob, Selection
+from exports.files.conditions import have_other_anniversaries
+from exports.files.selections import list_valid_conditions
+from exports.models import CreationRequest, Destination, ExportAttemptEvent, ExportJob, ScheduleRun, Selection
 from exports.queries.evidence_text import find_contradiction
 from exports.sql import strip_header
 from exports.states import EventKind, Status
@@ -142,6 +146,8 @@ def find_repeats(mailing: Mailing, limit: int | None = MAX_REPEATS) -> list[Repe
     """Return the exports whose people `mailing` would send again, newest first. A delta repeats nothing."""
     if mailing.is_delta:
         return []
+    if mailing.counts_anniversaries:
+        limit = None  # The runs of other days are omitted after the query, and must not use up its limit.
     (repeats,) = _search([mailing], limit=limit, depth=None)
     if len(repeats) == limit and not any(repeat.is_same_mailing for repeat in repeats):
         # Other mailings must not crowd out the export that matters most.
@@ -163,7 +169,7 @@ def find_other_exports(mailings: Sequence[Mailing]) -> list[list[Repeat]]:
 def _search(
     mailings: Sequence[Mailing], *, limit: int | None, depth: int | None, same_mailing_only: bool = False
 ) -> list[list[Repeat]]:
-    """Return each mailing's exports that are in progress, unknown or recently delivered, newest first, in one query.
+    """Return each mailing's exports that are in progress, unknown or recently delivered, newest first.
 
     Args:
         limit: How many to return for each mailing.
@@ -196,10 +202,33 @@ def _search(
         "same_mailing_only": same_mailing_only,
     }
     jobs: Any = ExportJob.objects.raw(query, params)
+    due_times = _load_due_times(mailings, jobs)
     for job in jobs:
-        job.destination = mailings[job.position].destination
-        found[job.position].append(Repeat(job, job.is_same_mailing))
+        mailing = mailings[job.position]
+        job.destination = mailing.destination
+        if not _is_for_other_anniversaries(mailing, job, due_times):
+            found[job.position].append(Repeat(job, job.is_same_mailing))
     return found
+
+
+def _load_due_times(mailings: Sequence[Mailing], others: Iterable[ExportJob]) -> dict[UUID | None, datetime]:
+    """Return when the scheduled ones were due, by their original's ID. Without anniversaries, this takes no query."""
+    partners = {mailing.destination for mailing in mailings if mailing.counts_anniversaries}
+    original_ids = {mailing.original_id for mailing in mailings} | {other.original_id for other in others}
+    runs = ScheduleRun.objects.filter(job__destination__in=partners, job_id__in=original_ids)
+    return dict(runs.values_list("job_id", "due_at"))
+
+
+def _is_for_other_anniversaries(mailing: Mailing, other: ExportJob, due_times: Mapping[UUID | None, datetime]) -> bool:
+    ours = due_times.get(mailing.original_id)
+    theirs = due_times.get(other.original_id)
+    contract = read_contract(mailing.destination.active_contract_id)
+    if not (ours and theirs and contract):
+        return False
+
+    zone = ZoneInfo(contract.time_zone)
+    entries = [*contract.filters, *list_valid_conditions(mailing.selection)]
+    return have_other_anniversaries(entries, ours.astimezone(zone).date(), theirs.astimezone(zone).date())
 
 
 def _find_disputed_failures(mailings: Sequence[Mailing]) -> list[UUID]:

@@ -230,7 +230,10 @@ class DeleteSyncView(SyncPage):
     title = "Delete {record}?"
     submit_label = "Delete the sync and keep what it imported"
     is_dangerous = True
-    effects = ("A scheduled run that has not finished fails, and holds exports until someone dismisses it.",)
+    effects = (
+        "If a scheduled run is unfinished, it fails, and holds exports until someone dismisses it.",
+        "If someone's own run is unfinished, it is cancelled, and any opt-outs in it are lost.",
+    )
 
     def act(self, _form: forms.Form) -> None:
         with transaction.atomic():

@@ -49,7 +49,7 @@ from exports.files.source import ContactQuery
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
 from exports.queries.holds import find_hold
-from exports.queries.mailings import DROPPED, Mailing, find_repeats
+from exports.queries.mailings import DROPPED, Mailing, find_repeats, load_mailing
 from exports.queries.rewinds import find_recent_gaps
 from exports.states import UNDELIVERED, Status
 
@@ -206,6 +206,7 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
         context = super().get_context_data(form_url=self.form_url, uncounted=UNCOUNTED, **kwargs)
         if self.repeated_job:
             context["shown_state"] = get_shown_digest(self.request, _is_dealt_with(self.repeated_job))
+            context["repeats_anniversaries"] = load_mailing(self.repeated_job.id).counts_anniversaries
         form: StartForm = context["form"]
         if (partner := form.partner) is None:
             return context

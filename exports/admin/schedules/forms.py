@@ -114,6 +114,9 @@ class ScheduleForm(TimesForm, SelectionForm):
         mistake later.
         """
         super().clean()
+        if self.selection and self.previous and self.cleaned_data.get("keep_list"):
+            # A deleted contact has no ID to list, but a later import can bring it back under its number.
+            self.selection.numbers = sorted({*(self.selection.numbers or ()), *(self.previous.numbers or ())})
         if self.cleaned_data.get("external_ids") and not self.may_view_contacts:
             self.add_error(
                 "external_ids", "Listing contacts by ID in a schedule needs the permission to view contacts."

@@ -36,7 +36,7 @@ from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.schedules.notices import describe_conflict, offer_cancellation, schedule_url
 from exports.admin.selections import SelectionFormView, describe_selection, get_audience
 from exports.contacts.fields import get_fields
-from exports.files.selections import list_schedule_conditions, save_selection
+from exports.files.selections import list_valid_conditions, save_selection
 from exports.models import AuditEntry, Destination, ExportJob, RunOutcome, Schedule, ScheduleRun, Selection
 from exports.queries.keyset import Keyset
 from exports.support.dates import format_zoned
@@ -119,7 +119,7 @@ class AddScheduleView(SingleUseFormMixin, ScheduleFormView):
         added = Schedule.objects.filter(id=self.new_record_id).first()
         if added is None:
             return None
-        sentence = "You have already used this form. It adds no second schedule, and does not change the first."
+        sentence = "You have already used this form. Its schedule is saved, and cannot be changed here."
         links = (("Open the schedule to change it", schedule_url(added)), ("Add another schedule", self.request.path))
         return self.render_notice(Notice("amber", sentence, links=links))
 
@@ -197,7 +197,7 @@ class ScheduleView(ScheduleFormView):
         if "preview" in self.request.POST:  # It would read the contacts on each keystroke, and not show the result.
             return []
         fields = get_fields(self.record.destination.tenant_id)
-        return list_idle_exclusions(self.request, list_schedule_conditions([self.record]), fields)
+        return list_idle_exclusions(self.request, list_valid_conditions(self.record.selection), fields)
 
     def intercept(self) -> HttpResponse | None:
         if self.request.method == "POST" and self.record.destination.archived_at:
@@ -215,7 +215,7 @@ class ScheduleView(ScheduleFormView):
             schedule.next_run_at = None
             schedule.save(update_fields=["next_run_at"])
             self.audit(schedule)
-        heading = "The schedule is disabled, and nothing else was saved. To save the rest too, correct this:"
+        heading = "The schedule is disabled, and nothing else was saved. Before you edit or enable it, correct this:"
         # The form's own change must not make it stale.
         return self.render(form=form, error_heading=heading, shown_state=make_digest(self.read_state()))
 

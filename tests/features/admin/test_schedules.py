@@ -99,7 +99,7 @@ def test_scheduled_runs_are_listed_with_their_exports(operator: RoleClient, dest
 
     page = operator.get(get_url(schedule))
 
-    assert f"{now:%-d %b %Y} 00:00 UTC Waiting" in text_of(page)
+    assert f"{now:%-d %b %Y} 00:00 UTC On hold" in text_of(page)
     assert f"{last:%-d %b %Y} 00:00 UTC Missed: not started within the maximum delay" in text_of(page)
     assert f"/admin/exports/exportjob/{job.id}/change/" in page.content.decode()
     assert str(job.id) in operator.get(f"/admin/exports/exportjob/?created_by={schedule.actor}").content.decode()

@@ -18,6 +18,7 @@ from tests.support.console.pages import (
     EXPORTS,
     enter_condition,
     fields_of,
+    find_suggested,
     sign_in_with_all_roles,
     submit_form,
     text_of,
@@ -49,6 +50,12 @@ def start_run(schedule: Schedule, day: date) -> ExportJob:
     due_at = datetime.combine(day, time(23, 58), UTC)
     run_as("api", record_run, schedule, due_at, RunOutcome.STARTED)
     return get_export(schedule.export_id(due_at))
+
+
+def fail_run(schedule: Schedule, day: date) -> ExportJob:
+    job = start_run(schedule, day)
+    transitions.claim(job, schedule.destination)
+    return transitions.fail(reload(job))
 
 
 def add_schedule(shop: LetterShop, *conditions: dict[str, Any]) -> Schedule:
@@ -89,22 +96,45 @@ def test_late_run_has_the_people_of_its_own_day(
     assert receive(shop) == {"c_20251130_001.csv": in_november, "c_20251231_001.csv": in_december}
 
 
-def test_replacement_names_and_keeps_the_day_of_its_original(
+def test_replacement_keeps_its_day_although_the_next_run_was_delivered(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
-    day = day_at(-2)
-    shop = LetterShop(partner, local_worker, born_on(ann=day, bob=day_at(0)), **TERMS)
-    failed = start_run(add_schedule(shop, ON_THE_DAY), day)
-    transitions.claim(failed, shop.destination)
-    transitions.fail(reload(failed))
+    day, next_day = day_at(-2), day_at(-1)
+    shop = LetterShop(partner, local_worker, born_on(ann=day, bob=next_day, cy=day_at(0)), **TERMS)
+    schedule = add_schedule(shop, ON_THE_DAY)
+    failed = fail_run(schedule, day)
+    shop.worker.run(start_run(schedule, next_day))
     operator = shop.sign_in_as("Export operators")
-    url = export_url(failed.id, "replace")
+    url = find_suggested(operator.get("/admin/attention/"))["Replace"]
 
     assert f"Its anniversaries count from {day:%-d %b %Y}" in text_of(operator.get(url))
     submit_form(operator, url, reason="The disk was full")
     operator.post(export_url(ExportJob.objects.get(replaces_job_id=failed.id).id, "send_now"))
 
-    assert receive(shop) == {f"c_{day:%Y%m%d}_001.csv": ["ann"]}
+    assert receive(shop) == {f"c_{day:%Y%m%d}_001.csv": ["ann"], f"c_{next_day:%Y%m%d}_001.csv": ["bob"]}
+
+
+@pytest.mark.parametrize(
+    "condition",
+    [
+        ON_THE_DAY | {"values": ["1"]},
+        ON_THE_DAY | {"include_empty": True},
+        {"field": "birthday", "operator": "anniversary_this_month"},
+        {"any_of": [ON_THE_DAY, {"field": "city", "values": ["Ulm"]}]},
+    ],
+)
+def test_replacement_asks_if_the_next_run_can_have_the_same_people(
+    partner: PartnerAccount, local_worker: LocalWorker, condition: dict[str, Any]
+) -> None:
+    shop = LetterShop(partner, local_worker, born_on(ann=date(1984, 6, 3)), filters=[condition], **TERMS)
+    schedule = add_schedule(shop)
+    failed = fail_run(schedule, date(2025, 6, 2))
+    shop.worker.run(start_run(schedule, date(2025, 6, 3)))
+
+    question = submit_form(shop.sign_in_as("Export operators"), export_url(failed.id, "replace"), reason="Outage")
+
+    assert "should receive these contacts a second time" in text_of(question)
+    assert ExportJob.objects.count() == 2
 
 
 def test_preview_of_a_later_start_has_the_people_of_that_day(
@@ -160,6 +190,7 @@ def test_day_without_birthdays_does_not_take_a_later_one(partner: PartnerAccount
         assert step in advice
 
     submit_form(operator, export_url(empty.id, "cancel"), reason="No birthdays")
+    assert "not from the day of the earlier one" in text_of(operator.get(export_url(empty.id, "again"), follow=True))
     start_run(schedule, day_at(0))
 
     assert receive(shop) == {f"c_{day_at(0):%Y%m%d}_001.csv": ["ann"]}

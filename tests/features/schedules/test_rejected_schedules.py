@@ -9,6 +9,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from exports.admin.partners.base import version_url
+from exports.contacts.store import save_contacts
 from exports.models import Destination, Schedule, Tenant
 from tests.support.background import run_job
 from tests.support.console.pages import (
@@ -23,12 +24,13 @@ from tests.support.console.pages import (
     text_of,
 )
 from tests.support.constants import ALIASES
+from tests.support.contacts import delete
 from tests.support.contracts import finish_test
 from tests.support.factories import ConnectionTestFactory, ContractFactory, DestinationFactory, ListFactory
 from tests.support.letter_shop import read_files, run_queued_exports
 from tests.support.privacy import erase, process_requests
 from tests.support.roles import RoleClient
-from tests.support.selections import GermanPartner
+from tests.support.selections import CONTACTS, GermanPartner
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -177,10 +179,12 @@ def test_disabling_saves_valid_edits_and_keeps_ids_and_values(german_partner: Ge
         sign_in_with_all_roles(german_partner.tenant), SOME | {"external_ids": "bob", "value-Code": "W1"}
     )
     german_partner.change_contract(columns=["external_id"])
+    delete(german_partner.tenant)
 
     submit_form(ida, url, is_on="", name="Letters")
     assert Schedule.objects.get(next_run_at=None).name == "Letters"
     german_partner.change_contract(**WITH_CODE)
+    save_contacts(german_partner.tenant.id, CONTACTS)
     submit_form(ida, url, is_on="on")
     run_and_receive(german_partner)
 

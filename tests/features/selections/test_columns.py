@@ -237,4 +237,4 @@ def test_schedule_passes_its_name_and_values_to_its_exports(german_partner: Germ
     for search, is_found in (("pack", True), ("parcel", False)):
         assert ("Welcome pack" in text_of(administrator.get("/admin/exports/schedule/", {"q": search}))) is is_found
     german_partner.change_contract(columns=["external_id", CAMPAIGN | {"header": "Code"}])
-    assert "rejected. Save it again." in text_of(administrator.get(page))
+    assert "rejected. The contract needs a value for each export in: Code." in text_of(administrator.get(page))
