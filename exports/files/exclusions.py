@@ -28,7 +28,7 @@ def describe_idle_exclusions(entries: Iterable[FilterEntry], fields: Fields) -> 
 
     The warnings reveal whether someone has a value, so show them only to users who may view contacts.
     """
-    for condition in walk(entries):
+    for condition in _list_distinct(entries):
         if condition.operator is Operator.NOT_ON_LIST:
             if not count_on_list(get_list(condition, fields), limit=1):
                 yield f"No contact is on the list “{condition.values[0]}”, so it leaves nobody out."
@@ -44,7 +44,7 @@ def describe_joined_values(entries: Iterable[FilterEntry], fields: Fields) -> It
 
     No contact is read, so anyone may see the notes. They are not errors, because "New York" is one value.
     """
-    for condition in walk(entries):
+    for condition in _list_distinct(entries):
         if condition.field not in fields or len(condition.values) != 1:
             continue
         (text,) = condition.values
@@ -71,6 +71,11 @@ def check_tags(entries: Iterable[FilterEntry], fields: Fields) -> None:
                 f"{fields[condition.field].label}: one value looks like a list, and no contact has it as a tag.",
                 "Enter each tag as a value of its own, without brackets.",
             )
+
+
+def _list_distinct(entries: Iterable[FilterEntry]) -> list[Condition]:
+    """Return each condition once. A partner's schedules often share one."""
+    return list(dict.fromkeys(walk(entries)))
 
 
 def _find_unknown(condition: Condition, fields: Fields) -> list[str]:

@@ -345,10 +345,11 @@ def test_token_proposes_nothing_once_its_issuer_may_not(api: Api, ann: User, los
 def test_joined_values_in_a_schedule_are_pointed_out_to_author_and_approver(
     api: Api, ann: User, tenant: Tenant
 ) -> None:
-    file = FILE + 'conditions = [{ field = "city", operator = "none_of", values = ["Bonn,Kiel"] }]\n'
+    condition = '{ field = "city", operator = "none_of", values = ["Bonn,Kiel"] }'
+    file = f"{FILE}conditions = [{condition}, {condition}]\n"
     note = "City: “Bonn,Kiel” counts as one value. To leave out several, separate them with commas, outside any quotes."
 
-    assert note in text_of(upload(signed_in(ann), file))
+    assert text_of(upload(signed_in(ann), file)).count(note) == 1
     assert note in api.apply(file, credential=PASSWORD).json()["notes"]
     finish_test(get_latest())
     assert note in text_of(sign_in_as("Export administrators", tenant).get(version_url(get_latest())))
