@@ -234,7 +234,7 @@ class IdentifierImporter(Importer):
         total = max(self.rows_read + table.hidden_rows, count)
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
             cause = "are hidden or cannot be used" if table.hidden_rows else "cannot be used"
-            report.risks.append(Risk(f"{count:,} of {total:,} rows {cause}.", "They would be left out."))
+            report.risks.append(Risk(f"{count:,} of {total:,} rows {cause}.", "They would not be imported."))
 
     def _suggest_country(self) -> str:
         """Return the country of the last import that had the same target, or else the one that contacts are in."""

@@ -102,7 +102,7 @@ def test_workbook_with_many_hidden_entries_waits(centre: CallCentre) -> None:
 
     assert (record.status, record.detail) == (
         "Waiting",
-        "1 of 2 rows are hidden or cannot be used. They would be left out.",
+        "1 of 2 rows are hidden or cannot be used. They would not be imported.",
     )
 
 
