@@ -132,7 +132,9 @@ def add_late_cancellation(partner: Destination) -> None:
 
 
 def add_withdrawn_replacement(partner: Destination) -> None:
-    situations.cancel(situations.add_replacement(ExportFactory.create(destination=partner, failed=True)))
+    failure = ExportFactory.create(destination=partner, failed=True)
+    situations.delay(ExportFactory.create(original=failure))  # Otherwise, it would become late during the test.
+    situations.cancel(failure)
 
 
 def add_disputed_delivery(partner: Destination) -> None:

@@ -370,7 +370,7 @@ def test_warning_claims_no_more_than_is_known(operator: RoleClient, approved_des
     submit_form(operator, START, not_before=f"{timezone.now() + timedelta(days=30):%Y-%m-%dT%H:%M}", **CONFIRMED)
     assert "is planned for" in text_of(submit_form(operator, START, **CONFIRMED))
 
-    job = histories.completed(approved_destination)
+    job = ExportFactory.create(destination=approved_destination, completed=True)
     ContractFactory.create(destination=approved_destination, active=True, terms={"max_running": 7})
     assert "already has this mailing" in text_of(submit_form(operator, START, **CONFIRMED))
 

@@ -100,7 +100,7 @@ def assert_refused(user: RoleClient, url: str, form: dict[str, Any]) -> None:
 def test_schedule_that_is_submitted_twice_sends_one_file(recipient: Recipient, local_worker: LocalWorker) -> None:
     user = sign_in_with_all_roles(recipient.tenant)
     first, second = (submit_form(user, ADD_SCHEDULE, **WEEKLY) for _ in range(2))
-    assert f'<a href="{first["Location"]}">Open that schedule' in second.content.decode()
+    assert f'<a href="{first["Location"]}">Open the other schedule' in second.content.decode()
 
     Schedule.objects.update(next_run_at=timezone.now() - timedelta(minutes=1))
     run_as("api", run_schedules.run)
