@@ -83,6 +83,7 @@ def test_enter_in_the_reason_cancels_several(operator: BrowserTab, destination: 
     page = operator.open(LIST)
     page.get_by_label(f"Select {job.id}").check()
     page.get_by_role("button", name="Cancel").first.click()
+    page.wait_for_load_state()
 
     page.get_by_label("Reason").fill("Wrong list")
     page.keyboard.press("Enter")
@@ -283,8 +284,8 @@ def test_user_can_start_an_export_and_run_it_again(
     cancel(job)
     olga.open(get_url(job)).get_by_role("link", name="Run again").click()
 
-    assert page.get_by_label("Partner").input_value() == str(destination.id)
-    assert page.get_by_label("Value").input_value() == "Berlin"
+    expect(page.get_by_label("Partner")).to_have_value(str(destination.id))
+    expect(page.get_by_label("Value")).to_have_value("Berlin")
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])

@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
+from playwright.sync_api import expect
 
 from exports.actions import bulk_action
 from exports.models import ContactImport, Destination, ExportJob, Subscription, Tenant
@@ -88,7 +89,7 @@ def test_uploaded_workbook_can_be_mapped_once_a_worker_has_read_it(
     run_imports()
 
     page.get_by_role("link", name="Map columns").click()
-    assert page.get_by_label("Read as empty").input_value() == "NULL"
+    expect(page.get_by_label("Read as empty")).to_have_value("NULL")
     mia.check_accessibility("mapping")
 
 

@@ -170,6 +170,7 @@ def ask_why(page: Page, donor: Donor) -> str:
     page.get_by_label("Search contacts").fill(donor["URN"])
     press(page, "Search")
     page.get_by_role("row").filter(has_text=donor["URN"]).get_by_role("link").first.click()
+    page.wait_for_load_state()
     return " ".join(page.locator("#answers").inner_text().split())
 
 

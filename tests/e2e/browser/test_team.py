@@ -39,6 +39,7 @@ def test_first_user_invites_a_colleague(open_tab: Callable[..., BrowserTab]) -> 
     page.get_by_role("button", name="Create invitation").click()
     page.get_by_label("Password").fill(PASSWORD)  # the form survives reauthentication
     page.get_by_role("button", name="Confirm").click()
+    page.wait_for_load_state()
     link = page.locator("pre").inner_text()
     owner.check_accessibility("invitation")
 

@@ -129,8 +129,10 @@ def add_phone_list(page: Page) -> None:
 
 def review_restore(page: Page) -> None:
     page.get_by_role("link", name="Open the review").click()
+    page.wait_for_load_state()
     while page.get_by_role("link", name="Reload").count():
         page.get_by_role("link", name="Reload").first.click()
+        page.wait_for_load_state()
     expect(page.get_by_text("We found its file there")).to_be_visible()
     page.get_by_role("radio", name="Send", exact=True).check()
     save(page, "restore-review", page.locator(".page-header"), page.locator("#finish-form"))

@@ -44,6 +44,7 @@ def create_first_user(page: Page) -> str:
     press(page, "Create account")
 
     page.get_by_role("link", name="Activate").click()
+    page.wait_for_load_state()
     secret = page.locator("code.id").inner_text()
     page.get_by_role("textbox", name="Code").fill(generate_totp_code(secret))
     press(page, "Add authenticator")

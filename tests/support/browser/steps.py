@@ -7,6 +7,7 @@ from playwright.sync_api import Page
 
 def press(page: Page, name: str) -> None:
     page.get_by_role("button", name=name, exact=True).click()
+    page.wait_for_load_state()  # A click returns while the next page is still being parsed.
 
 
 def navigate(page: Page, section: str, link: str) -> None:
@@ -26,6 +27,7 @@ def run_again(page: Page) -> None:
     """Open "New export" from a delivered export's page."""
     page.get_by_text("More", exact=True).click()
     page.get_by_role("link", name="Run again").click()
+    page.wait_for_load_state()
 
 
 def wait_for_banner(page: Page, heading: str, timeout_ms: int | None = None) -> None:
