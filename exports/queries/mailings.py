@@ -13,7 +13,7 @@ import math
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from pathlib import Path
 from typing import Any, Final
 from uuid import UUID
@@ -27,6 +27,7 @@ from exports.contacts.conditions import ANNIVERSARIES, ANNIVERSARY_MONTHS, WITH_
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import CleanedUp, encode
 from exports.files.conditions import have_other_anniversaries
+from exports.files.names import find_file_time
 from exports.files.selections import list_valid_conditions
 from exports.models import CreationRequest, Destination, ExportAttemptEvent, ExportJob, ScheduleRun, Selection
 from exports.queries.evidence_text import find_contradiction
@@ -140,6 +141,16 @@ def load_mailing(job_id: UUID) -> Mailing:
     if job.replaces_job_id:
         return load_mailing(job.replaces_job_id)
     return build_mailing(job, CreationRequest.objects.filter(job_id=job_id).first())
+
+
+def find_anniversary_day(job: ExportJob, selection: Selection | None) -> date | None:
+    """Return the day from which a replacement of `job` would count anniversaries, or None if it would count none."""
+    if job.status in {Status.REJECTED, *DROPPED} and job.replaces_job_id is None:  # It can only be run again.
+        return None
+    contract = read_contract(job.destination.active_contract_id)
+    if contract and Mailing(job.destination, selection, {}).counts_anniversaries:
+        return find_file_time(job, contract).date()
+    return None
 
 
 def find_repeats(mailing: Mailing, limit: int | None = MAX_REPEATS) -> list[Repeat]:

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from datetime import date
 from enum import Enum, auto
 from functools import cache, cached_property, partial
 from typing import NamedTuple
@@ -21,6 +22,7 @@ from exports.files.selections import get_conditions, get_rule
 from exports.files.source import ContactQuery
 from exports.models import ContactStore, Destination, ExportJob, IdentifierList, Schedule, Selection
 from exports.queries.history import History
+from exports.queries.mailings import find_anniversary_day
 from exports.states import Status
 
 ENCODING_CACHE_SECONDS = 60
@@ -90,12 +92,20 @@ def find_remedies(histories: Sequence[History]) -> dict[UUID, Remedy]:
             fault = _Fault.DISABLED_PARTNER
         else:
             # Checking the encoding is slow, so it is done only where the encoding can have been the cause.
-            is_unbuilt = job.status in {Status.FAILED, Status.REJECTED} and job.delivery_authorized_at is None
-            fault = find_fault(job.destination, history.selection, checks_encoding=is_unbuilt)
+            checks_encoding = _may_have_failed_on_encoding(job)
+            day = find_anniversary_day(job, history.selection) if checks_encoding else None
+            fault = find_fault(job.destination, history.selection, day, checks_encoding=checks_encoding)
         if fault:
             schedule_id = schedules.get(history.selection.id) if history.selection else None
             remedies[job.id] = _describe_remedy(fault, job, schedule_id)
     return remedies
+
+
+def _may_have_failed_on_encoding(job: ExportJob) -> bool:
+    contract = read_contract(job.destination.active_contract_id)
+    if contract is None or contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
+        return False
+    return job.status in {Status.FAILED, Status.REJECTED} and job.delivery_authorized_at is None
 
 
 def _describe_remedy(fault: _Fault, job: ExportJob, schedule_id: UUID | None) -> Remedy:
@@ -139,14 +149,14 @@ def _describe_remedy(fault: _Fault, job: ExportJob, schedule_id: UUID | None) ->
 
 
 def _find_fault(
-    tenants: _Tenants, partner: Destination, selection: Selection | None, *, checks_encoding: bool
+    tenants: _Tenants, partner: Destination, selection: Selection | None, day: date | None, *, checks_encoding: bool
 ) -> _Fault | None:
     contract = read_contract(partner.active_contract_id)
     if contract is None:
         return None
 
     tenant_id = partner.tenant_id
-    query = ContactQuery(tenant_id, contract, tenants.fields[tenant_id], lists=tenants.lists[tenant_id])
+    query = ContactQuery(tenant_id, contract, tenants.fields[tenant_id], lists=tenants.lists[tenant_id], day=day)
     try:
         query.validate()
     except SelectionError:
@@ -168,13 +178,11 @@ def _find_fault(
 def _has_unencodable_contact(
     tenants: _Tenants, query: ContactQuery, partner: Destination, selection: Selection | None
 ) -> bool:
-    if query.contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
-        return False
-
     # Cached, because the search can read every contact, and the pages that ask refresh themselves.
     selection_id = selection.id if selection else None
     try:
-        key = f"unencodable:{partner.active_contract_id}:{selection_id}:{tenants.revisions.get(partner.tenant_id)}"
+        revision = tenants.revisions.get(partner.tenant_id)
+        key = f"unencodable:{partner.active_contract_id}:{selection_id}:{query.day}:{revision}"
         count = shared_cache.get_or_set(key, lambda: len(query.find_unencodable(1)), ENCODING_CACHE_SECONDS)
     except OperationalError:  # Nothing is known to be wrong.
         return False

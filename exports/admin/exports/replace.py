@@ -34,11 +34,11 @@ from exports.admin.same_mailing import RepeatWarning, build_warning, read_check
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
-from exports.files.names import find_file_time
 from exports.models import Destination, ExportJob
 from exports.queries.evidence_text import find_partner_answer
 from exports.queries.exports import as_uuid
 from exports.queries.holds import list_holds
+from exports.queries.mailings import find_anniversary_day
 from exports.states import Status
 from exports.support.dates import format_day
 
@@ -66,10 +66,10 @@ def _describe_replacement(situation: Situation) -> Iterator[str]:
     else:
         yield "The replacement has today's contact data."
 
-    contract = read_contract(situation.job.destination.active_contract_id)
-    if contract and situation.mailing.counts_anniversaries:
-        day = find_file_time(situation.original.job, contract).date()
+    if day := find_anniversary_day(situation.original.job, situation.mailing.selection):
         yield f"Its anniversaries count from {format_day(day)}, the day of the original."
+
+    contract = read_contract(situation.job.destination.active_contract_id)
     if not (contract and has_used_name and situation.may_have_arrived):
         return
     if contract.proof.can_check_files:

@@ -2,6 +2,7 @@
 
 import uuid
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any, Final, assert_never
@@ -42,14 +43,14 @@ from exports.contracts.contract import Contract
 from exports.contracts.selection import TooLong
 from exports.errors import SelectionError
 from exports.files.names import predict_name
-from exports.files.preview import preview_file
+from exports.files.preview import MAX_LISTED_CONTACTS, preview_file
 from exports.files.review import count_file, review_file
 from exports.files.selections import load_query
-from exports.files.source import ContactQuery
+from exports.files.source import ContactQuery, ContactReference
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
 from exports.queries.holds import find_hold
-from exports.queries.mailings import DROPPED, Mailing, find_repeats, load_mailing
+from exports.queries.mailings import DROPPED, Mailing, find_anniversary_day, find_repeats, load_mailing
 from exports.queries.rewinds import find_recent_gaps
 from exports.states import UNDELIVERED, Status
 
@@ -257,6 +258,7 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
             if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
                 return self._build_count_context(form, query, partner, file_name)
             review = review_file(query, partner.id, self._get_page())
+            earlier_unencodable = self._find_earlier_unencodable(query, self._get_mailing(form, partner))
         except SelectionError as error:
             return {"problems": [str(error)]}
         except (DatabaseError, psycopg.Error):  # the message may quote a contact
@@ -264,11 +266,22 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
         return {
             **self._build_button_context(form, review.counts.rows),
             "review": review,
+            "earlier_unencodable": earlier_unencodable,
             "file_name": file_name,
             "exceptions": list(describe_counts(review.counts, form.contact_fields)),
             "will_be_held": review.counts.cut and contract.too_long is TooLong.HOLD_THE_EXPORT,
             "unknown_ids": form.unknown_ids_message if form.unknown_ids else "",
         }
+
+    def _find_earlier_unencodable(self, query: ContactQuery, mailing: Mailing) -> list[ContactReference]:
+        """Return the repeated export's contacts that cannot be encoded, if `query` has another day's anniversaries."""
+        job = self.repeated_job
+        if job is None or job.status not in UNDELIVERED or load_mailing(job.id).people_key != mailing.people_key:
+            return []
+        day = find_anniversary_day(job, mailing.selection)
+        if day in {None, query.day}:
+            return []
+        return replace(query, day=day).find_unencodable(MAX_LISTED_CONTACTS)
 
     def _build_count_context(
         self, form: StartForm, query: ContactQuery, partner: Destination, file_name: str

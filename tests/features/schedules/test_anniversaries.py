@@ -24,6 +24,7 @@ from tests.support.console.pages import (
     text_of,
 )
 from tests.support.constants import ALIASES
+from tests.support.contacts import import_text
 from tests.support.factories import ScheduleFactory
 from tests.support.letter_shop import LetterShop, run_queued_exports
 from tests.support.queries import get_export, reload
@@ -112,6 +113,31 @@ def test_replacement_keeps_its_day_although_the_next_run_was_delivered(
     operator.post(export_url(ExportJob.objects.get(replaces_job_id=failed.id).id, "send_now"))
 
     assert receive(shop) == {f"c_{day:%Y%m%d}_001.csv": ["ann"], f"c_{next_day:%Y%m%d}_001.csv": ["bob"]}
+
+
+def test_name_that_cannot_be_encoded_matters_only_on_its_own_day(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    day = day_at(-1)
+    people = born_on(ann=day, bob=day_at(0))
+    for person in people.values():
+        person["family_name"] = "Wałęsa"
+    terms = TERMS | {"columns": ["external_id", "family_name"], "encoding": "latin-1"}
+    shop = LetterShop(partner, local_worker, people, **terms)
+    failed = start_run(add_schedule(shop, ON_THE_DAY), day)
+    assert receive(shop) == {}
+    user = sign_in_with_all_roles(shop.tenant)
+
+    url = find_suggested(user.get("/admin/attention/"))["Find the contacts"]
+    assert "For example: ann" in text_of(user.get(url))
+    widened = fields_of(user.get(url)) | {"filters-0-value": "7"}
+    assert "contacts of the earlier export" not in text_of(user.post(url, widened))
+    assert "For example: ann" not in text_of(shop.sign_in_as("Export operators").get(url))
+    import_text(shop.tenant, "id,family_name\nann,Walesa\n")
+    submit_form(user, find_suggested(user.get("/admin/attention/"))["Replace"], reason="Respelled")
+    user.post(export_url(ExportJob.objects.get(replaces_job_id=failed.id).id, "send_now"))
+
+    assert receive(shop) == {f"c_{day:%Y%m%d}_001.csv": ["ann,Walesa"]}
 
 
 @pytest.mark.parametrize(
