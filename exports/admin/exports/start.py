@@ -258,7 +258,7 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
             if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
                 return self._build_count_context(form, query, partner, file_name)
             review = review_file(query, partner.id, self._get_page())
-            earlier_unencodable = self._find_earlier_unencodable(query, self._get_mailing(form, partner))
+            earlier_unencodable = self._find_earlier_unencodable(query, Mailing(partner, form.selection, {}))
         except SelectionError as error:
             return {"problems": [str(error)]}
         except (DatabaseError, psycopg.Error):  # the message may quote a contact

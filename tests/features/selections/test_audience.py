@@ -75,6 +75,15 @@ def test_incomplete_form_starts_nothing(user: RoleClient, url: str) -> None:
     assert not Schedule.objects.exists()
 
 
+def test_invalid_name_is_refused_beside_the_preview(user: RoleClient) -> None:
+    response = submit_form(user, START, name="x" * 1_000, **SUBMITTED, **EVERYONE)
+
+    assert response.status_code == 400
+    assert list(response.context["form"].errors) == ["name"]
+    assert "Rows in the file" in text_of(response)
+    assert not ExportJob.objects.exists()
+
+
 def test_download_needs_the_choice_too(german_partner: GermanPartner, user: RoleClient) -> None:
     shop = DestinationFactory.create(tenant=german_partner.tenant, kind="download", approved=True)
 
