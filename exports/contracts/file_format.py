@@ -31,6 +31,10 @@ class Encoding(StrEnum):
     WINDOWS_1252 = "windows-1252"
     ASCII = "ascii"
 
+    @property
+    def is_utf_8(self) -> bool:
+        return self in {Encoding.UTF_8, Encoding.UTF_8_SIG}
+
 
 class LineEnd(StrEnum):
     LF = "lf"

@@ -117,8 +117,7 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
     if definition.is_free_text:
         if not joined:
             value = _transliterate(value, field, contract)
-        is_utf_8 = contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}
-        if contract.encoding is not Encoding.ASCII and (column.max_length or not is_utf_8):
+        if contract.encoding is not Encoding.ASCII and (column.max_length or not contract.encoding.is_utf_8):
             value = _compose_nfc(value, [field, *joined])
         if replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks):
             value = sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)

@@ -27,7 +27,6 @@ from exports.contacts.conditions import (
 from exports.contacts.fields import EXTERNAL_ID, get_fields, is_invalid_sql, is_spreadsheet_error_sql
 from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.contract import ContentTerms
-from exports.contracts.file_format import Encoding
 from exports.files.columns import compose_cell, compose_counts, count_cut_cells
 from exports.files.conditions import (
     Fields,
@@ -294,7 +293,7 @@ class ContactQuery:
 
     def find_unencodable(self, limit: int) -> list[ContactReference]:
         """Return up to `limit` selected contacts whose data cannot be written in the contract's character encoding."""
-        if self.contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
+        if self.contract.encoding.is_utf_8:
             return []
         # The other encodings have one byte per character, and include ASCII.
         non_ascii = bytes(range(128, 256)).decode(self.contract.encoding, errors="ignore")

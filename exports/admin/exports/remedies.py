@@ -13,7 +13,6 @@ from django.db import OperationalError
 from django.urls import reverse
 
 from exports.contacts.fields import load_fields
-from exports.contracts.file_format import Encoding
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
@@ -103,7 +102,7 @@ def find_remedies(histories: Sequence[History]) -> dict[UUID, Remedy]:
 
 def _may_have_failed_on_encoding(job: ExportJob) -> bool:
     contract = read_contract(job.destination.active_contract_id)
-    if contract is None or contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
+    if contract is None or contract.encoding.is_utf_8:
         return False
     return job.status in {Status.FAILED, Status.REJECTED} and job.delivery_authorized_at is None
 

@@ -158,6 +158,10 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
             return None
         return ExportJob.objects.select_related("tenant", "destination").get(id=self.repeated.job_id)
 
+    @cached_property
+    def repeated_mailing(self) -> Mailing | None:
+        return load_mailing(self.repeated.job_id) if self.repeated else None
+
     def _find_started_export(self) -> ExportJob | None:
         exports = tenant_scope(self.request).narrow(ExportJob.objects.select_related("destination"))
         return exports.filter(id=self.new_record_id).first()
@@ -207,7 +211,8 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
         context = super().get_context_data(form_url=self.form_url, uncounted=UNCOUNTED, **kwargs)
         if self.repeated_job:
             context["shown_state"] = get_shown_digest(self.request, _is_dealt_with(self.repeated_job))
-            context["repeats_anniversaries"] = load_mailing(self.repeated_job.id).counts_anniversaries
+        if self.repeated_mailing:
+            context["repeats_anniversaries"] = self.repeated_mailing.counts_anniversaries
         form: StartForm = context["form"]
         if (partner := form.partner) is None:
             return context
@@ -275,8 +280,8 @@ class StartExportView(SingleUseFormMixin, SelectionFormView):
 
     def _find_earlier_unencodable(self, query: ContactQuery, mailing: Mailing) -> list[ContactReference]:
         """Return the repeated export's contacts that cannot be encoded, if `query` has another day's anniversaries."""
-        job = self.repeated_job
-        if job is None or job.status not in UNDELIVERED or load_mailing(job.id).people_key != mailing.people_key:
+        job, earlier = self.repeated_job, self.repeated_mailing
+        if job is None or earlier is None or job.status not in UNDELIVERED or earlier.people_key != mailing.people_key:
             return []
         day = find_anniversary_day(job, mailing.selection)
         if day in {None, query.day}:

@@ -8,6 +8,7 @@ from django.urls import reverse
 from playwright.sync_api import Page
 
 from exports.actions.team import make_setup_token
+from tests.support.browser.steps import press
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES, PASSWORD
 
@@ -38,8 +39,7 @@ def test_first_user_invites_a_colleague(open_tab: Callable[..., BrowserTab]) -> 
     page.get_by_label("Reconciliation staff").check()
     page.get_by_role("button", name="Create invitation").click()
     page.get_by_label("Password").fill(PASSWORD)  # the form survives reauthentication
-    page.get_by_role("button", name="Confirm").click()
-    page.wait_for_load_state()
+    press(page, "Confirm")
     link = page.locator("pre").inner_text()
     owner.check_accessibility("invitation")
 

@@ -131,7 +131,6 @@ def add_partner(page: Page, partner: PartnerAccount, secret: str) -> None:
     headings, _rule, *conditions = section.table
     for number, cells in enumerate(conditions, start=1):
         press(page, add_condition)
-        page.wait_for_load_state()
         for heading, cell in zip(headings, cells, strict=True):
             control = page.get_by_role("group", name=f"Condition {number}").get_by_label(heading)
             if control.evaluate("control => control.tagName") == "SELECT":
