@@ -158,7 +158,7 @@ class ExportSettings:
     heartbeat_seconds: Annotated[float, Field(gt=0, le=5)] = 5.0
     """The interval between heartbeats, which show that processes and queues are working. At most 5 seconds."""
     server_builds: tuple[str, ...] = ()
-    """The embedded servers' versions and sources, which the Health page shows. `make run` sets this."""
+    """Where each embedded server comes from, as `server=source`, for the Health page. `make run` sets this."""
     metrics_token: str = field(default="", repr=False)
     """Bearer token for the `/metrics` endpoint of the web process. If no token is set, the endpoint is off."""
     metrics_port: NonNegativeInt = 0

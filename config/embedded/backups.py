@@ -142,6 +142,10 @@ class DailyBackups:
             return str(self.path)
         return f"{self.path} (encrypted)\n{describe_plain_archives(self._run_directory)}".rstrip()
 
+    @property
+    def is_running(self) -> bool:
+        return self._process is not None and self._process.is_running()
+
     def poll(self) -> None:
         """Start a backup that is due, or report one that has failed. This never waits for a backup."""
         if self._process and not self._process.is_running():

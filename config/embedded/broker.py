@@ -3,12 +3,12 @@
 import re
 import shutil
 import sys
-from functools import cached_property, partial
+from functools import cached_property
 from pathlib import Path
 
 from config.embedded.builds import BROKER, Build, choose_build
 from config.embedded.directory import LOOPBACK, StackDirectory
-from config.embedded.processes import DevstackError, write_private
+from config.embedded.processes import write_private
 from exports.database.rewinds import MARK_KEY
 
 # With noeviction, a full server rejects new messages instead of dropping stored ones.
@@ -45,19 +45,13 @@ class Broker:
         configuration = self._root / "valkey.conf"
         write_private(configuration, _CONFIGURATION.format(host=LOOPBACK, password=password))
         program = self.build.program
-        start_server = partial(
-            self._directory.start_server,
+        self.port = self._directory.start_server(
             "broker",
             lambda port: [program, configuration, "--port", str(port)],
             ready="Ready to accept connections",
+            repair=self._discard_all_but_mark,
             cwd=self._root,
         )
-        try:
-            self.port = start_server()
-        except DevstackError:
-            self._discard_all_but_mark()
-            self.port = start_server()
-            sys.stderr.write("The broker could not load its data, and has started empty. No export is lost.\n")
 
     def _discard_all_but_mark(self) -> None:
         """Replace the data with one command that sets the high-water mark.
@@ -71,6 +65,7 @@ class Broker:
         # A server that has no appendonlydir creates one from this file.
         write_private(self._root / "appendonly.aof", command)
         shutil.rmtree(self._root / "appendonlydir", ignore_errors=True)
+        sys.stderr.write("The broker did not start with its data, so it is started empty. No export is lost.\n")
 
     def _find_last_mark(self) -> str | None:
         files = sorted(self._root.rglob("appendonly*.aof"), key=_get_load_order)

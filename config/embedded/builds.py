@@ -9,7 +9,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -20,8 +20,8 @@ from config.postgres_programs import list_system_directories
 
 SOURCE_VARIABLE = "EMBEDDED_SERVERS"
 ORIGINS_FILE = "servers.json"
+GUIDE = "See “The embedded servers” in docs/reference/installation.md."
 
-_GUIDE = "See “The embedded servers” in docs/reference/installation.md."
 _PROBE_TIMEOUT_SECONDS = 20
 # "postgres (PostgreSQL) 15.8 (Debian 15.8-1)" or "Valkey server v=9.1.0 sha=…", but not a beta such as "19beta1".
 _VERSION = re.compile(r"(?P<product>PostgreSQL|Valkey|Redis|Server)(\) | server v=| v=)(?P<version>\d+\.[\d.]+)")
@@ -107,6 +107,7 @@ class Origin(NamedTuple):
 
 
 class Build(NamedTuple):
+    server: str
     source: Source
     program: Path
     product: str
@@ -130,36 +131,39 @@ def choose_build(requirement: Requirement, origin: Origin | None = None) -> Buil
     if origin is not None:
         if build := _find_again(requirement, origin):
             if choice not in {None, build.source, build.program.parent}:
-                sys.stderr.write(f"Despite {SOURCE_VARIABLE}, the existing data keeps {build}. {_GUIDE}\n")
+                sys.stderr.write(f"Despite {SOURCE_VARIABLE}, the existing data keeps {build}. {GUIDE}\n")
             return build
         if choice is None:
             raise DevstackError(
                 f"This directory needs {requirement} from {_SOURCE_NAMES[origin.source]}, which is not available. "
                 "Its data is unchanged. Copy the directory first, as a backup. Then install that version again, "
                 f"or set {SOURCE_VARIABLE} to its bin directory, or install micromamba and set "
-                f"{SOURCE_VARIABLE}=conda. Another major version cannot read the data. {_GUIDE}"
+                f"{SOURCE_VARIABLE}=conda. Another major version cannot read the data. {GUIDE}"
             )
 
     if choice is not None:
         if build := _find(requirement, choice, is_required=True):
             return build
         raise DevstackError(
-            f"{SOURCE_VARIABLE}={choice} does not provide {requirement}. Install it, or change the variable. {_GUIDE}"
+            f"{SOURCE_VARIABLE}={choice} does not provide {requirement}. Install it, or change the variable. {GUIDE}"
         )
 
     for source in Source:
         if build := _find(requirement, source, is_required=False):
             return build
-    raise DevstackError(f"No source has {requirement}. Install it with this machine's package manager. {_GUIDE}")
+    raise DevstackError(f"No source has {requirement}. Install it with this machine's package manager. {GUIDE}")
 
 
 def announce_builds(builds: Sequence[Build], report: Callable[[str], None]) -> dict[str, str]:
-    """Report the running builds, and return the setting from which the Health page shows them."""
+    """Report the running builds, and return the setting from which the Health page shows their sources.
+
+    The setting has no versions, because an update changes them while the console runs.
+    """
     for build in builds:
         report(f"Running {build}: {build.program}")
     if any(build.source is not Source.SYSTEM for build in builds):
-        report(f"System updates patch only what the system has installed. {_GUIDE}")
-    return {"EXPORT_SERVER_BUILDS": ",".join(str(build) for build in builds)}
+        report(f"System updates patch only what the system has installed. {GUIDE}")
+    return {"EXPORT_SERVER_BUILDS": ",".join(f"{build.server}={_SOURCE_NAMES[build.source]}" for build in builds)}
 
 
 def read_origin(directory: Path, requirement: Requirement) -> Origin | None:
@@ -185,7 +189,7 @@ def _read_origins(directory: Path) -> dict[str, dict[str, str]]:
         return {}
     except ValueError:
         advice = "Repair it. If you delete it, PostgreSQL may change to another source's build."
-        raise DevstackError(f"{file} is damaged. {advice} {_GUIDE}") from None
+        raise DevstackError(f"{file} is damaged. {advice} {GUIDE}") from None
 
 
 def _read_choice(requirement: Requirement) -> Source | Path | None:
@@ -196,7 +200,7 @@ def _read_choice(requirement: Requirement) -> Source | Path | None:
     if value in list(Source):
         return Source(value)
     if not Path(value).is_absolute():
-        raise DevstackError(f"{SOURCE_VARIABLE} must be {', '.join(Source)} or an absolute path, not {value}. {_GUIDE}")
+        raise DevstackError(f"{SOURCE_VARIABLE} must be {', '.join(Source)} or an absolute path, not {value}. {GUIDE}")
     if requirement.server != POSTGRES.server:
         return None  # A directory names only PostgreSQL's programs.
     return Path(value)
@@ -206,7 +210,7 @@ def _find_again(requirement: Requirement, origin: Origin) -> Build | None:
     """Return the build that made existing data, or another suitable one from the same source."""
     # Under systemd, PATH differs from that of the first start. A wheel, however, must follow this release's pin.
     if origin.program is not None and origin.source is not Source.WHEELS:
-        build = _probe(requirement, origin.source, origin.program)
+        build = probe(requirement, origin.source, origin.program)
         if build is not None:
             return build
     return _find(requirement, origin.source, is_required=True)
@@ -215,9 +219,12 @@ def _find_again(requirement: Requirement, origin: Origin) -> Build | None:
 def _find(requirement: Requirement, place: Source | Path, *, is_required: bool) -> Build | None:
     """Return the newest suitable build of a source, or the build in a directory."""
     source = Source.SYSTEM if isinstance(place, Path) else place
+    if source is Source.WHEELS:
+        # `Postgres` copies a wheel that its account cannot reach. Other builds work only where they were installed.
+        requirement = replace(requirement, account={})
     builds = []
     for program in _list_programs(requirement, place, is_required=is_required):
-        build = _probe(requirement, source, program)
+        build = probe(requirement, source, program)
         if build is not None:
             builds.append(build)
     return max(builds, key=lambda build: _get_major(build.version), default=None)
@@ -243,14 +250,12 @@ def _list_programs(requirement: Requirement, place: Source | Path, *, is_require
             yield directory / name
 
 
-def _probe(requirement: Requirement, source: Source, program: Path) -> Build | None:
+def probe(requirement: Requirement, source: Source, program: Path) -> Build | None:
     """Run a program as its server would be run, and return its build if that is suitable."""
     for name in (program.name, *requirement.tools):
         if not os.access(program.with_name(name), os.X_OK):
             return None
 
-    # `Postgres` copies a wheel that its account cannot reach. Other builds work only where they were installed.
-    account = {} if source is Source.WHEELS else requirement.account
     try:
         output = subprocess.check_output(
             [program, "--version"],
@@ -259,7 +264,7 @@ def _probe(requirement: Requirement, source: Source, program: Path) -> Build | N
             cwd="/",
             env={"PATH": os.defpath},
             timeout=_PROBE_TIMEOUT_SECONDS,
-            **account,
+            **requirement.account,
         )
     except (OSError, subprocess.SubprocessError):
         return None
@@ -268,7 +273,7 @@ def _probe(requirement: Requirement, source: Source, program: Path) -> Build | N
     if found is None or not requirement.accepts(_get_major(found["version"])):
         return None
     product = found["product"].replace("Server", "Valkey")  # Valkey 7 does not print its name.
-    return Build(source, program, product, found["version"])
+    return Build(requirement.server, source, program, product, found["version"])
 
 
 def _get_major(version: str) -> int:

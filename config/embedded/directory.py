@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from http.client import HTTPConnection
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from config.embedded.processes import DevstackError, Process, Processes, sleep_or_stop, wait_until, write_private
 from config.local_installation import is_real_installation
@@ -103,6 +103,13 @@ def read_state(path: Path) -> dict[str, Any]:
         return {}
 
 
+class _Server(NamedTuple):
+    """How to start a server again, on the port that it has."""
+
+    start: Callable[[], Process]
+    repair: Callable[[], None] | None
+
+
 class StackDirectory:
     """The embedded servers' data directory, locked for exclusive use.
 
@@ -130,7 +137,7 @@ class StackDirectory:
         self._state_file = self.path / STATE_FILE
         self._state = read_state(self.path)
         self._state_lock = threading.Lock()
-        self._servers: dict[str, Callable[[], Process]] = {}
+        self._servers: dict[str, _Server] = {}
 
     @property
     def env_file(self) -> Path:
@@ -158,7 +165,12 @@ class StackDirectory:
         return port
 
     def start_server(
-        self, name: str, command: Callable[[int], Sequence[str | Path]], ready: str, **options: Any
+        self,
+        name: str,
+        command: Callable[[int], Sequence[str | Path]],
+        ready: str,
+        repair: Callable[[], None] | None = None,
+        **options: Any,
     ) -> int:
         """Start a server, preferably on its previous port, and return the port.
 
@@ -168,14 +180,18 @@ class StackDirectory:
         Args:
             command: A function that takes a port and returns the command line.
             ready: Text that the server prints once it accepts connections.
+            repair: A last resort, which is called once if the server keeps failing to start or to restart.
 
         Raises:
             DevstackError: Every attempt failed.
         """
-        for attempt in range(_MAX_START_ATTEMPTS):
+        attempts = 2 * _MAX_START_ATTEMPTS if repair else _MAX_START_ATTEMPTS
+        for attempt in range(attempts):
+            if repair and attempt == _MAX_START_ATTEMPTS:
+                repair()
             port = self.choose_port(name, may_reuse=attempt == 0)
             start = partial(self._try_server, name, command(port), ready, options)
-            self._servers[name] = start  # For `restart_exited_servers()`.
+            self._servers[name] = _Server(start, repair)
             process = start()
             if process.is_running():
                 return port
@@ -183,23 +199,31 @@ class StackDirectory:
         raise DevstackError(f"{name} did not start: {process.read_last_lines()}")
 
     def restart_exited_servers(self, report: Callable[[str], None]) -> None:
-        """Restart each server that has exited, on the same port, because the running processes know only that one.
+        """Call `restart_server()` for each server that has exited."""
+        for name in self._servers:
+            if process := self.processes.find_exited(name):
+                report(f"{name} exited unexpectedly, and is being restarted: {process.read_last_lines()}")
+                sleep_or_stop(1)
+                self.restart_server(name)
+                report(f"Restarted {name}")
+
+    def restart_server(self, name: str) -> None:
+        """Start a server that no longer runs, on the same port, because the running processes know only that one.
 
         Raises:
-            DevstackError: A server could not be started for two minutes.
+            DevstackError: The server could not be started for two minutes.
         """
-        for name, start in self._servers.items():
-            if (process := self.processes.find_exited(name)) is None:
-                continue
-            report(f"{name} exited unexpectedly, and is being restarted: {process.read_last_lines()}")
-            deadline = time.monotonic() + _START_TIMEOUT_SECONDS
-            # PostgreSQL refuses to start until the sessions of the dead server have exited.
-            while not process.is_running():
-                if time.monotonic() > deadline:
-                    raise DevstackError(f"{name} did not start again: {process.read_last_lines()}")
-                sleep_or_stop(1)
-                process = start()
-            report(f"Restarted {name}")
+        server = self._servers[name]
+        deadline = time.monotonic() + _START_TIMEOUT_SECONDS
+        failures = 0
+        # PostgreSQL refuses to start until the sessions of a dead server have exited.
+        while not (process := server.start()).is_running():
+            if time.monotonic() > deadline:
+                raise DevstackError(f"{name} did not start again: {process.read_last_lines()}")
+            failures += 1
+            if server.repair and failures == _MAX_START_ATTEMPTS:
+                server.repair()
+            sleep_or_stop(1)
 
     def _try_server(self, name: str, command: Sequence[str | Path], ready: str, options: dict[str, Any]) -> Process:
         """Start a server, and return its process, which is either ready or has exited."""

@@ -16,13 +16,14 @@ from typing import NoReturn
 from config.backups.database import UPGRADE_TIMEOUT_SECONDS
 from config.embedded.backups import DailyBackups
 from config.embedded.broker import Broker
-from config.embedded.builds import Build, announce_builds
+from config.embedded.builds import BROKER, announce_builds
 from config.embedded.directory import StackDirectory, find_console_port
 from config.embedded.high_water_mark import keep_high_water_mark
 from config.embedded.integrity import check_installation, has_been_used, remember_disk
 from config.embedded.postgres import DATABASE, Postgres
 from config.embedded.processes import DevstackError, write_private
 from config.embedded.service import run_service
+from config.embedded.updates import UpdateWatcher
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable, read_variables
 from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, load_run_settings
 from config.processes import is_passed_on
@@ -62,8 +63,8 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         host, port = _choose_address()
         load_defaults({"WEB_BIND": f"{host}:{port}", "PUBLIC_URL": f"http://localhost:{port}"})
 
-        builds = _start_servers(directory, cleanup, report)
-        environment = os.environ | announce_builds(builds, report)
+        watchers = _start_servers(directory, cleanup, report)
+        environment = os.environ | announce_builds([watcher.build for watcher in watchers], report)
         if is_new:
             os.sync()  # The secrets and the new cluster must survive a power failure.
         _write_command_settings(directory.env_file, own_settings)
@@ -86,6 +87,8 @@ def run_installation(path: Path, report: Report) -> NoReturn:
             report(f"\n{setup_output}Serving until Ctrl-C.")
             while True:
                 service.supervise()
+                for watcher in watchers:
+                    watcher.poll(is_backing_up=backups.is_running)
                 backups.poll()
 
 
@@ -140,15 +143,15 @@ def _choose_address() -> tuple[str, int]:
         return host, listener.getsockname()[1]
 
 
-def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report) -> list[Build]:
-    """Start each server for which the settings name no external one, and return their builds."""
-    builds = []
+def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report) -> list[UpdateWatcher]:
+    """Start each server for which the settings name no external one, and return a watcher for each."""
+    watchers = []
     if read_variable("DATABASE_URL"):
         report("Using the PostgreSQL server in DATABASE_URL")
     else:
         postgres = Postgres(directory)
         postgres.start()
-        builds.append(postgres.build)
+        watchers.append(UpdateWatcher(directory, postgres.requirement, postgres.build, report))
         os.environ["DATABASE_URL"] = postgres.url(database=DATABASE)
         report(f"Started PostgreSQL in {(directory.path / 'postgres').resolve()}")
         cleanup.enter_context(keep_high_water_mark(postgres.url(database=DATABASE), directory.path, report))
@@ -158,5 +161,5 @@ def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report
         broker = Broker(directory)
         broker.start()
         os.environ["BROKER_URL"] = broker.url()
-        builds.append(broker.build)
-    return builds
+        watchers.append(UpdateWatcher(directory, BROKER, broker.build, report))
+    return watchers

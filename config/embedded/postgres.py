@@ -14,7 +14,7 @@ from typing import Any
 
 import psutil
 
-from config.embedded.builds import POSTGRES, Build, Origin, Source, choose_build, read_origin, save_origin
+from config.embedded.builds import POSTGRES, Build, Origin, Requirement, Source, choose_build, read_origin, save_origin
 from config.embedded.directory import LOOPBACK, StackDirectory
 from config.embedded.processes import DevstackError, can_enter, can_run, write_private
 from config.local_installation import SETTINGS_FILE
@@ -106,19 +106,25 @@ class Postgres:
     def programs(self) -> Path:
         return self.build.program.parent
 
-    @cached_property
-    def build(self) -> Build:
-        """The build to run. An existing cluster keeps its source and its major version."""
+    @property
+    def requirement(self) -> Requirement:
+        """What a build must have. Once the cluster exists, that is its major version."""
         data = self._directory.path / "postgres/data"
         requirement = replace(POSTGRES, major=self._min_version, account=get_server_account(data))
-        if self._programs is not None:
-            return choose_build(requirement, Origin(Source.SYSTEM, self._programs / "postgres"))
         version = read_data_version(data)
         if version is None:
-            return choose_build(requirement)
+            return requirement
+        return replace(requirement, major=version, is_exact=True)
 
-        origin = read_origin(self._directory.path, POSTGRES)
-        return choose_build(replace(requirement, major=version, is_exact=True), origin)
+    @cached_property
+    def build(self) -> Build:
+        """The build to run. An existing cluster keeps its source."""
+        requirement = self.requirement
+        if self._programs is not None:
+            return choose_build(requirement, Origin(Source.SYSTEM, self._programs / "postgres"))
+        if not requirement.is_exact:
+            return choose_build(requirement)
+        return choose_build(requirement, read_origin(self._directory.path, POSTGRES))
 
     def copy_cluster(self, source: Path) -> None:
         """Begin with a copy of the data directory of a stopped server, instead of a new cluster."""

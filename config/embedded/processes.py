@@ -111,10 +111,29 @@ class _RunningProcess(NamedTuple):
     stop_signal: signal.Signals
 
 
+class FileIdentity(NamedTuple):
+    """What differs once a file has been replaced. The ctime would also differ after a `chmod` or a new hard link."""
+
+    inode: int
+    mtime: float
+
+
+def identify_file(file: Path) -> FileIdentity | None:
+    """Return the identity of a file, or of a symbolic link's target. Return None if there is none."""
+    try:
+        status = file.stat()
+    except OSError:
+        return None
+    return FileIdentity(status.st_ino, status.st_mtime)
+
+
 @dataclass(frozen=True)
 class Process:
     popen: subprocess.Popen[bytes]
     log: Path
+    program: Path
+    program_identity: FileIdentity | None
+    """The file that was at `program` when the process started."""
 
     def is_running(self) -> bool:
         return self.popen.poll() is None
@@ -159,7 +178,8 @@ class Processes:
                 start_new_session=True,
                 **{"cwd": PROJECT, **options},
             )
-        self._started[name] = Process(popen, log)
+        program = Path(command[0])
+        self._started[name] = Process(popen, log, program, identify_file(program))
 
         # The command waits at the gate until its record is written.
         with cast("IO[bytes]", popen.stdin) as gate:
@@ -213,6 +233,10 @@ class Processes:
         for name, process in self._started.items():
             if not process.is_running():
                 raise DevstackError(f"{name} exited unexpectedly: {process.read_last_lines()}")
+
+    def get(self, name: str) -> Process:
+        """Return a process that was started and has not been stopped. It may have exited."""
+        return self._started[name]
 
     def find_exited(self, name: str) -> Process | None:
         """Return the process called `name` if it has exited without being stopped."""

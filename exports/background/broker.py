@@ -16,6 +16,7 @@ from django.conf import settings
 from django.db import DatabaseError, InterfaceError
 from kombu import Producer
 from kombu.exceptions import KombuError, OperationalError
+from redis import Redis
 from redis.exceptions import RedisError
 from structlog.contextvars import bound_contextvars
 
@@ -114,6 +115,22 @@ def close_connections() -> None:
 
 def is_broker_ready() -> bool:
     """Return whether the broker accepts a write. One that is full or read-only still answers a ping."""
+    return bool(_ask(lambda client: client.set(PROBE_KEY, "", px=1)))
+
+
+def read_broker_version() -> str | None:
+    """Return the running broker's name and version, such as "Valkey 9.1.0", or None if it does not answer."""
+    info = _ask(lambda client: client.info("server"))
+    if info is None:
+        return None
+    # Valkey also reports the version of Redis with which it is compatible.
+    if "valkey_version" in info:
+        return f"Valkey {info['valkey_version']}"
+    return f"Redis {info['redis_version']}"
+
+
+def _ask(command: Callable[[Redis], Any]) -> Any:
+    """Run a command on a connection of its own, with a short timeout. Return None if that fails."""
     options = {
         "socket_timeout": PING_TIMEOUT_SECONDS,
         "socket_connect_timeout": PING_TIMEOUT_SECONDS,
@@ -121,7 +138,7 @@ def is_broker_ready() -> bool:
     }
     try:
         with current_app.connection_for_write(settings.CELERY_BROKER_URL, transport_options=options) as broker:
-            return bool(get_redis_client(broker.default_channel).set(PROBE_KEY, "", px=1))
+            return command(get_redis_client(broker.default_channel))
     except (KombuError, RedisError, OSError) as error:
         logger.warning("broker_unavailable", extra=describe_server_error(error))
-        return False
+        return None

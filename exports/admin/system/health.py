@@ -15,11 +15,13 @@ from exports.admin.base.colleagues import advise
 from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
+from exports.background.broker import read_broker_version
 from exports.background.heartbeats import BEAT, ComponentStatus, read_heartbeats
 from exports.conf import get_settings
 from exports.notifications.readers import ADMINISTRATOR
 from exports.operations import health
 from exports.queries.backups import find_last_backup
+from exports.sql import execute
 
 RAW_RECORDS: Final = (
     MenuEntry("Attempt events", "exports_exportattemptevent_changelist", "view_exportattemptevent"),
@@ -174,6 +176,18 @@ def _summarize_job(request: HttpRequest, name: str, label: str, purpose: str) ->
     return JobSummary(label, purpose, state, is_failing=is_stalled or bool(state.problem))
 
 
+def _describe_embedded_servers() -> Iterator[str]:
+    """Yield the version and source of each server. The server is asked, because an update restarts it at any time."""
+    for entry in get_settings().server_builds:
+        server, _, source = entry.partition("=")
+        if server == "postgres":
+            ((version,),) = execute("SHOW server_version")  # For example, "15.8 (Debian 15.8-1)".
+            running = f"PostgreSQL {version.split()[0]}"
+        else:
+            running = read_broker_version() or "Message broker (not answering)"
+        yield f"{running} from {source}"
+
+
 class HealthView(Page[Any]):
     parent = navigation.HEALTH
     permission = "view_exportjob"
@@ -195,7 +209,7 @@ class HealthView(Page[Any]):
             components=_build_component_rows(self.request),
             processes=processes,
             jobs=jobs,
-            server_builds=get_settings().server_builds,
+            server_builds=list(_describe_embedded_servers()),
             job_obstacle=health.find_obstacle(health.Work.RECOVERY, _get_outages(self.request)),
             records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
             last_backup=find_last_backup(),

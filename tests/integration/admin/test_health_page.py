@@ -13,11 +13,10 @@ from config.processes import PROCESSES
 from exports.background.heartbeats import record_heartbeats
 from exports.models import BackgroundJob, Destination, ProcessHeartbeat
 from exports.queue import dispatcher, holds, sweeper
-from exports.sql import execute
 from tests.support import transitions
 from tests.support.background import run_job
 from tests.support.console.pages import text_of
-from tests.support.constants import ALIASES
+from tests.support.constants import ALIASES, CLOSED_PORT
 from tests.support.factories import ExportFactory
 from tests.support.roles import RoleClient, run_as
 
@@ -107,15 +106,21 @@ def test_processes_without_a_heartbeat_are_judged_by_their_work(viewer: RoleClie
     assert "Down retention" in text
 
 
-def test_health_names_the_builds_that_were_started(
+def test_health_names_the_versions_that_are_running(
     viewer: RoleClient, stack: Stack, settings: Settings, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for name, value in announce_builds([stack.postgres.build, stack.broker.build], print).items():
+    before_update = [server.build._replace(version="1.0") for server in (stack.postgres, stack.broker)]
+    for name, value in announce_builds(before_update, print).items():
         monkeypatch.setenv(name, value)
     settings.EXPORTS = replace(settings.EXPORTS, server_builds=read_environment()[1].server_builds)
-    ((version,),) = execute("SHOW server_version")
 
-    assert f"PostgreSQL {version.split()[0]} from " in read_health(viewer)
+    text = read_health(viewer)
+
+    assert str(stack.postgres.build) in text
+    assert str(stack.broker.build) in text
+
+    settings.CELERY_BROKER_URL = f"redis://127.0.0.1:{CLOSED_PORT}/0"
+    assert "Message broker (not answering) from " in read_health(viewer)
 
 
 def test_each_celery_worker_is_named_after_its_process() -> None:
