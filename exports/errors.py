@@ -60,6 +60,11 @@ class PartnerUnavailableError(ExportError):
     has_new_identity = False
     """The server is not the one that the contract pins; see `exports.choices.Traits.identity`."""
 
+    @property
+    def is_access_refused(self) -> bool:
+        """Whether the server responded, but one side did not accept the other. It takes a person to mend that."""
+        return self.is_credential_rejected or self.has_new_identity
+
 
 class DirectWriteError(ExportError):
     """This table cannot be written with save() or delete(). Use the statement methods of its manager."""

@@ -122,7 +122,10 @@ class FeedKind(StrEnum):
         "destination.Unreachable",
         PROBLEM,
         "Partner cannot be reached",
-        "{detail} Exports wait, and start automatically when a connection succeeds.",
+        (
+            "{detail} Exports wait, and start automatically when a connection succeeds. "
+            "While we cannot connect, we see no acknowledgment or rejection either."
+        ),
     )
     REFUSING = (
         "destination.Refused",

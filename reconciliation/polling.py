@@ -21,7 +21,7 @@ from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
 from exports.queue.holds import find_waiting_exports, is_destination_held, plan_retry
-from exports.transports.base import get_transport
+from exports.transports.base import POLL, get_transport
 from reconciliation.acknowledgments import complete_if_proved
 from reconciliation.connection_tests import end_interrupted_tests, run_connection_tests
 from reconciliation.remote_file_checks import check_remote_files
@@ -117,7 +117,7 @@ def _act_on_evidence(unknown: list[ExportJob]) -> None:
         complete_if_proved(job)
     cases = load_cases(unknown)
     incomplete = [job for job in unknown if are_control_files_missing(cases[job.id])]
-    check_remote_files(incomplete, "the partner poll")
+    check_remote_files(incomplete, POLL)
 
 
 def _is_due() -> Q:

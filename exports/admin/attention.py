@@ -34,6 +34,7 @@ from exports.queries.attention import (
     MAX_WAITING,
     Waiting,
     find_expiring_keys,
+    find_holds_on_responses,
     find_proposals,
     find_undecided_exports,
 )
@@ -110,6 +111,20 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
     return "Open hold", reverse("admin:exports_hold_change", args=[held.id])
 
 
+def _list_unread_responses(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
+    """Yield an item for each partner whose responses cannot be read, unless its exports already show the cause."""
+    if not may(request, "view_exportjob", "view_destinationcontract"):
+        return
+    listed = {stall.item.destination.id for stall in get_stalls(request) if stall.work in {Work.EXPORTS, Work.UPLOADS}}
+    for hold in find_holds_on_responses(scope):
+        if hold.destination_id in listed:
+            continue
+        summary = f"They may have acknowledged or rejected a file without our knowing. {hold.reason}"
+        partner_link = "Open partner", reverse("admin:exports_destination_change", args=[hold.destination_id])
+        action, url = find_remedy_link(request, hold, hold.destination_id) or partner_link
+        yield AttentionItem("amber", label_hold(hold), str(hold.destination), summary, hold.created_at, action, url)
+
+
 def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     if not may(request, "add_destinationcontract"):
         return
@@ -127,6 +142,7 @@ PROVIDERS: Final[list[Provider]] = [
     list_stalls,
     list_rejected_schedules,
     _list_blocked_partners,
+    _list_unread_responses,
     _list_expiring_keys,
     list_expiring_tokens,
     list_waiting_requests,

@@ -322,7 +322,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "recalls": {"SELECT": "job_id request_id state"},
         "file_names": READ,
         "schedule_runs": READ,
-        "holds": update(f"{HOLD_END} {HOLD_REASON}"),
+        "holds": insert(f"id tenant_id destination_id cause created_by created_at until {HOLD_REASON}")
+        | update(f"{HOLD_END} {HOLD_REASON}"),
         "database_rewinds": READ,
         "rewind_scans": insert(ALL) | update("started_at finished_at files error"),
         "schedules": READ,

@@ -107,6 +107,17 @@ def find_expiring_keys(scope: TenantScope) -> Iterator[tuple[Destination, dateti
             yield partner, expiry
 
 
+def find_holds_on_responses(scope: TenantScope) -> QuerySet[Hold]:
+    """Return the connection failures of partners from which an acknowledgment or a rejection is awaited."""
+    holds = Hold.objects.filter(
+        cause=HoldCause.UNREACHABLE,
+        ended_at=None,
+        destination__responses_unread_since__isnull=False,
+        destination__active_contract__response_hours__isnull=False,
+    )
+    return scope.narrow(holds).select_related("destination").order_by("created_at")[:MAX_STUCK]
+
+
 def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
     """Return the IDs of up to `limit` exports that need a user's decision.
 

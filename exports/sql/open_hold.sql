@@ -1,7 +1,7 @@
 -- Transition: none; opens an automatic hold on a destination (I5).
 -- Guard: if the destination has an open hold with this cause, that hold is extended instead.
 -- Locks: the open hold's row, if one exists.
--- Role: exports_worker
+-- Role: exports_worker, exports_acknowledger
 -- Returns: one row: the hold's ID.
 INSERT INTO holds (id, tenant_id, destination_id, cause, reason, created_by, created_at, until, has_new_host_key,
                    is_outage)

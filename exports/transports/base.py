@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from importlib import import_module
-from typing import ClassVar, NamedTuple, Protocol, TypeVar
+from typing import ClassVar, Final, NamedTuple, Protocol, TypeVar
 from uuid import UUID
 
 from exports.choices import HoldCause, TransportKind
@@ -22,6 +22,9 @@ from exports.support.credentials import Credential
 from exports.support.stop_signal import StopSignal
 
 T = TypeVar("T")
+
+POLL: Final = "the partner poll"
+"""The actor that the records of a poll name."""
 
 
 class DeliveryRecorder(Protocol):
@@ -210,7 +213,7 @@ class Transport(ABC):
 
 def end_outage(outage: Hold) -> None:
     held = Hold.objects.filter(id=outage.id, ended_at=None)
-    held.update(ended_at=ClockTimestamp(), ended_by="the partner poll", ended_reason="The destination works again.")
+    held.update(ended_at=ClockTimestamp(), ended_by=POLL, ended_reason="The destination works again.")
 
 
 def get_transport_class(kind: str) -> type[Transport]:

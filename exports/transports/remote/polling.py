@@ -1,22 +1,20 @@
 """One poll of a partner's server.
 
 A poll ends the hold on a partner whose server is reachable again. It also reads acknowledgment files, releases exports
-whose name has become free, and removes orphaned files.
+whose name has become free, and removes orphaned files. If it is refused while a response is awaited, it opens a hold.
 """
 
 import logging
 from contextlib import closing
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Final
-from uuid import UUID
 
 from exports.choices import HoldCause
-from exports.contracts.connection import ConnectionTerms
 from exports.errors import PartnerUnavailableError
 from exports.models import Destination, ExportJob, Hold
-from exports.queue.holds import MAX_RETRY_DELAY, find_waiting_exports, plan_retry
+from exports.queue.holds import find_waiting_exports, hold_destination, plan_retry
 from exports.states import Status
-from exports.transports.base import end_outage
+from exports.transports.base import POLL, end_outage
 from exports.transports.remote.acknowledgments import (
     AwaitedResponse,
     collect_responses,
@@ -29,11 +27,6 @@ from exports.transports.remote.uncollected import release_waiting_exports
 logger = logging.getLogger(__name__)
 
 SESSION_DEADLINE_SECONDS: Final = 120.0
-MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
-"""The longest retry delay after an authentication failure.
-
-It is long because many servers block an IP address after repeated failures.
-"""
 
 
 def poll(transport: ServerTransport[Session], outage: Hold | None, now: datetime) -> list[ExportJob]:
@@ -53,17 +46,26 @@ def poll(transport: ServerTransport[Session], outage: Hold | None, now: datetime
     if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination.id).exists()):
         return []
 
-    session = _connect(transport, outage, now)
-    if session is None:
+    try:
+        session = transport.open_session()
+    except PartnerUnavailableError as error:
+        logger.info("partner_poll_failed", extra={"destination_id": str(destination.id), "detail": str(error)})
+        is_response_awaited = bool(jobs) and contract.proof.response_hours is not None
+        if outage:
+            _record_connection_error(transport, outage, error, now)
+        elif is_response_awaited and error.is_access_refused:
+            _open_hold(transport, error)
         return []
+
+    unknown = [job for job in jobs if job.status == Status.OUTCOME_UNKNOWN]
     with closing(session):
         session.set_deadline(SESSION_DEADLINE_SECONDS)
-        if outage:
-            if not transport.accepts_files(session):
-                return []
-            end_outage(outage)
+        is_held = outage is not None and not _try_to_end_outage(transport, session, outage)
+        # A server that takes no files may still have a rejection for us.
         awaited = list_awaited_responses(jobs, now)
         collect_responses(session, awaited.pop(contract.connection.account, []))
+        if is_held:
+            return unknown  # The same fault may have hidden responses, so no deadline passes yet.
         if is_awaiting:
             row.update(responses_unread_since=now)
         release_waiting_exports(session, destination.id, contract)
@@ -73,21 +75,38 @@ def poll(transport: ServerTransport[Session], outage: Hold | None, now: datetime
     if is_first_of_hour:
         for responses in awaited.values():
             _poll_former_account(transport, responses)
-    return [job for job in jobs if job.status == Status.OUTCOME_UNKNOWN]
+    return unknown
 
 
-def _connect(transport: ServerTransport[Session], outage: Hold | None, now: datetime) -> Session | None:
-    """Sign in to a partner's server. On failure, record the error and return None."""
-    destination = transport.destination
+def _open_hold(transport: ServerTransport[Session], error: PartnerUnavailableError) -> None:
+    """Open the hold that an export would, so that someone is told and the next tries are spaced out."""
+    reason = transport.contract.connection.add_contact(str(error))
+    hold_destination(
+        transport.destination.id, HoldCause.UNREACHABLE, reason, POLL, has_new_identity=error.has_new_identity
+    )
+
+
+def _record_connection_error(
+    transport: ServerTransport[Session], outage: Hold, error: PartnerUnavailableError, now: datetime
+) -> None:
+    Hold.objects.filter(id=outage.id, ended_at=None).update(
+        reason=transport.contract.connection.add_contact(str(error)),
+        has_new_identity=error.has_new_identity,
+        is_outage=error.is_outage,
+    )
+    plan_retry(outage, now, is_credential_rejected=error.is_credential_rejected)
+
+
+def _try_to_end_outage(transport: ServerTransport[Session], session: Session, outage: Hold) -> bool:
     try:
-        return transport.open_session()
+        transport.check_uploads(session)
     except PartnerUnavailableError as error:
-        logger.info("partner_poll_failed", extra={"destination_id": str(destination.id), "detail": str(error)})
-        _record_connection_error(destination.id, transport.contract.connection, error)
-        if outage:
-            max_delay = MAX_AUTHENTICATION_RETRY_DELAY if error.is_credential_rejected else MAX_RETRY_DELAY
-            plan_retry(outage, now, max_delay)
-        return None
+        # The earlier reason, such as a refused password, may no longer be true.
+        reason = transport.contract.connection.add_contact(str(error))
+        Hold.objects.filter(id=outage.id, ended_at=None).update(reason=reason, has_new_identity=False)
+        return False
+    end_outage(outage)
+    return True
 
 
 def _poll_former_account(transport: ServerTransport[Session], responses: list[AwaitedResponse]) -> None:
@@ -101,12 +120,3 @@ def _poll_former_account(transport: ServerTransport[Session], responses: list[Aw
     with closing(session):
         session.set_deadline(SESSION_DEADLINE_SECONDS)
         collect_responses(session, responses)
-
-
-def _record_connection_error(destination_id: UUID, terms: ConnectionTerms, error: PartnerUnavailableError) -> None:
-    holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
-    holds.update(
-        reason=terms.add_contact(str(error)),
-        has_new_identity=error.has_new_identity,
-        is_outage=error.is_outage,
-    )

@@ -45,8 +45,8 @@ class ServerTransport(Transport, Generic[Session]):
         return type(self)(earlier, self.destination)
 
     @abstractmethod
-    def accepts_files(self, session: Session) -> bool:
-        """Return whether a delivery would get past its preparation. This must not publish anything."""
+    def check_uploads(self, session: Session) -> None:
+        """Raise PartnerUnavailableError unless a delivery would get past its preparation. This publishes nothing."""
 
     @abstractmethod
     def clean_up(self, session: Session) -> None:

@@ -1,8 +1,11 @@
 """The three ways in which a request can fail. Each message is shown to users."""
 
+from http import HTTPStatus
 from typing import Final
 
 from exports.errors import PartnerUnavailableError
+
+_KEY_ERRORS: Final = frozenset({"InvalidAccessKeyId", "SignatureDoesNotMatch"})
 
 
 class RequestError(PartnerUnavailableError):
@@ -28,3 +31,10 @@ class RefusedError(RequestError):
         super().__init__(message)
         self.status: Final = status
         self.code: Final = code
+        # Some compatible servers, such as Cloudflare R2, refuse a key with 401.
+        self.is_credential_rejected = code in _KEY_ERRORS or status == HTTPStatus.UNAUTHORIZED
+
+    @property
+    def is_access_refused(self) -> bool:
+        """Whether the key is refused, or may no longer do what it did."""
+        return self.is_credential_rejected or self.status == HTTPStatus.FORBIDDEN

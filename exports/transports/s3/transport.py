@@ -33,7 +33,7 @@ from exports.transports.s3.bucket import Bucket
 from exports.transports.s3.connection_test import MAX_RESPONSE_SECONDS, ConnectionTest, S3Report
 from exports.transports.s3.credentials import AccessKey
 from exports.transports.s3.delivery import S3Transfer
-from exports.transports.s3.errors import NotSentError, RefusedError, RequestError
+from exports.transports.s3.errors import NotSentError, RefusedError
 from exports.transports.s3.publishing import OpenUpload
 from exports.transports.s3.session import S3Session
 from exports.transports.s3.terms import S3Terms, get_terms
@@ -79,12 +79,8 @@ class S3Transport(RemoteTransport[S3Session]):
             return S3Report(problem=str(error))
         return ConnectionTest(bucket, save).run()
 
-    def accepts_files(self, session: S3Session) -> bool:
-        try:
-            session.bucket.check_uploads()
-        except RequestError:
-            return False
-        return True
+    def check_uploads(self, session: S3Session) -> None:
+        session.bucket.check_uploads()
 
     def clean_up(self, session: S3Session) -> None:
         abandoned_uploads.clean_up(self.destination, partial(self._find_bucket, session.bucket))

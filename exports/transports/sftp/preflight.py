@@ -82,24 +82,27 @@ def require_visibility(terms: SftpTerms, results: Collection[StatResult], *, has
         )
 
 
-def accepts_files(session: SftpSession, terms: SftpTerms) -> bool:
-    """Return whether the partner's server accepts files.
+def check_uploads(session: SftpSession, terms: SftpTerms) -> None:
+    """Raise PartnerUnavailableError unless the partner's server accepts files.
 
     To test this, upload an empty temporary file. Skip the upload if the contract specifies direct uploads,
     which use no temporary files.
     """
     name = terms.temporary_name.replace("{name}", f"reconnect-{uuid.uuid4()}")
-    found = session.stat_many([name])[name].found
-    if session.is_broken or (terms.needs_visible_files and found is Found.HIDDEN):
-        return False
+    before = session.stat_many([name])[name]
+    if session.is_broken:
+        raise PartnerUnavailableError("The connection broke after we had signed in.")
+    if before.found is Found.HIDDEN:
+        require_visibility(terms, [before], has_reusable_name=False)
     if terms.publishing is Publishing.DIRECT:
-        return True
+        return
     response = session.put(name, terms.temporary_folder, io.BytesIO(), 0)
     if response.reply is not Reply.ACCEPTED:
         logger.info("partner_refuses_files", extra={"detail": response.text})
         session.remove(name, terms.temporary_folder)
-        return False
+        raise PartnerUnavailableError(f"We can sign in, but the upload of a test file failed: {response.text}.")
     stat = wait_until_visible(lambda: session.stat_many([name], terms.temporary_folder)[name])
     # A refused removal does not prevent deliveries.
     retry_refused(lambda: session.remove(name, terms.temporary_folder))
-    return stat.found is not Found.ABSENT
+    if stat.found is Found.ABSENT:
+        raise PartnerUnavailableError("We can sign in, but a test file was gone right after its upload.")

@@ -64,8 +64,8 @@ class SftpTransport(RemoteTransport[SftpSession]):
     def test_connection(self, save: Callable[[SftpReport], None]) -> SftpReport:
         return run_connection_test(self.contract, open_session, save)
 
-    def accepts_files(self, session: SftpSession) -> bool:
-        return preflight.accepts_files(session, self._terms)
+    def check_uploads(self, session: SftpSession) -> None:
+        preflight.check_uploads(session, self._terms)
 
     def clean_up(self, session: SftpSession) -> None:
         if self._terms.may_remove:

@@ -12,13 +12,14 @@ import pytest
 from config.embedded.processes import PROJECT
 from exports.choices import HoldCause
 from exports.contracts.connection_report import ConnectionReport
-from exports.models import Hold
+from exports.models import FeedEvent, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import Status
 from exports.support.network import OutboundConnection
 from exports.transports.s3 import bucket, channel
 from exports.transports.s3.credentials import AccessKey
 from tests.support.factories import ContractFactory
+from tests.support.polls import pass_time, poll_for
 from tests.support.recovery import recover
 from tests.support.roles import run_as
 from tests.support.s3.gateway import Call, Fault, GatewayResponse, make_error
@@ -268,3 +269,36 @@ def test_connection_test_names_the_missing_permission(
 
     assert f"Ask the partner to allow {permission}." in problem
     assert message in problem
+
+
+@pytest.mark.parametrize("s3_server", ["moto"], indirect=True)
+@pytest.mark.parametrize(
+    ("status", "code", "is_held", "tries"),
+    [
+        (403, "InvalidAccessKeyId", True, 3),
+        (403, "SignatureDoesNotMatch", True, 3),
+        (401, "Unauthorized", True, 3),
+        (403, "AccessDenied", True, 7),
+        (503, "SlowDown", False, 3),
+    ],
+)
+def test_key_that_is_refused_while_a_response_is_awaited_holds_the_partner(
+    make_bucket_partner: MakePartner, status: int, code: str, tries: int, *, is_held: bool
+) -> None:
+    partner = make_bucket_partner(has_gateway=True, rejection_name="{name}.rej")
+    job = partner.run()
+    partner.put(f"{job.expected_file_name}.rej", b"")
+    partner.gateway.calls.clear()
+    partner.gateway.default = lambda _call: make_error(status, code)
+
+    poll_for(partner.destination, minutes=3)
+
+    assert Hold.objects.filter(cause=HoldCause.UNREACHABLE, ended_at=None).exists() is is_held
+    assert len(partner.gateway.calls) == tries
+
+    partner.gateway.default = lambda call: call.forward()
+    pass_time(partner.destination, minutes=15)
+    poll_for(partner.destination, minutes=0.2)
+
+    assert not Hold.objects.filter(ended_at=None).exists()
+    assert FeedEvent.objects.filter(kind="export.RejectedByPartner").exists()

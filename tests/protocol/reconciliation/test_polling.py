@@ -36,6 +36,7 @@ from tests.support.factories import (
     ExportFactory,
     HoldFactory,
 )
+from tests.support.polls import pass_time
 from tests.support.queries import get_attempt_id, get_contract_version, get_terms
 from tests.support.recovery import recover
 from tests.support.roles import run_as
@@ -51,17 +52,6 @@ def find_due() -> list[uuid.UUID]:
 
 def poll(destination: Destination) -> None:
     run_as("acknowledger", poll_destination, destination.id)
-
-
-def pass_time(*destinations: Destination, **passed: float) -> None:
-    """Simulate elapsed time by backdating all holds and the last poll of each given destination.
-
-    The keyword arguments are passed to `timedelta`.
-    """
-    time = timedelta(**passed)
-    polled = Destination.objects.filter(id__in=[destination.id for destination in destinations])
-    polled.update(polled_at=F("polled_at") - time)
-    Hold.objects.update(created_at=F("created_at") - time, retry_at=F("retry_at") - time)
 
 
 # Scheduling
@@ -167,6 +157,7 @@ def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) 
     poll(destination)
     hold.refresh_from_db()
     assert hold.ended_at is None  # the folder is still gone
+    assert "the upload of a test file failed: No such file" in hold.reason
 
     (partner.directory / "in").mkdir()
     pass_time(destination, seconds=16)
@@ -176,7 +167,7 @@ def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) 
     assert list((partner.directory / "in").iterdir()) == []
 
 
-@pytest.mark.parametrize(("user", "expected"), [(None, [15, 45, 45]), ("nobody", [15, 55, 900])])
+@pytest.mark.parametrize(("user", "expected"), [(None, [15, 45, 45]), ("nobody", [120, 215, 900])])
 def test_reconnection_delay_is_longer_after_an_authentication_failure(
     partner: PartnerAccount, user: str | None, expected: list[int]
 ) -> None:

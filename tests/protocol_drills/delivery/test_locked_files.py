@@ -13,7 +13,7 @@ from exports.delivery.facts import Case
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp import connections, notices
 from exports.transports.sftp.control_files import deliver_missing_files
-from exports.transports.sftp.preflight import accepts_files
+from exports.transports.sftp.preflight import check_uploads
 from tests.support.sftp.connecting import get_advice
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.odd_servers import Scanned, ScannedAndOverwrites, ScannedExclusively
@@ -75,7 +75,7 @@ def test_repeated_notice_does_not_wait_for_the_partner_to_collect_the_first(
 
 def test_check_of_a_held_partner_leaves_no_file(partner: TestPartner) -> None:
     with partner.session() as session:
-        assert accepts_files(session, partner.terms)
+        check_uploads(session, partner.terms)
 
     assert partner.read_folder() == {}
 
