@@ -2,15 +2,23 @@
 
 import logging
 from datetime import datetime, timedelta
+from typing import cast
+from uuid import UUID
+from zoneinfo import ZoneInfo
 
 from django.db.models import F
 
 from exports.actions.create_export import get_cancellation_window
 from exports.background.backlogs import Backlog
 from exports.background.cron import run_due
+from exports.contracts.versions import read_contract
+from exports.files.conditions import have_other_anniversaries
+from exports.files.selections import list_valid_conditions
 from exports.models import ExportJob, RunOutcome, Schedule, ScheduleRun
+from exports.queries.empty_days import is_empty_day
+from exports.queries.mailings import Mailing, load_mailing
 from exports.queries.rewinds import find_open_rewind
-from exports.states import TERMINAL, derive_delivery_key
+from exports.states import UNFINISHED, derive_delivery_key
 
 logger = logging.getLogger(__name__)
 
@@ -23,9 +31,9 @@ def run() -> None:
 
 
 def _start(schedule: Schedule, now: datetime) -> datetime | None:
-    """Record the outcome of a schedule's due run, and return its due time. A missed or skipped run creates no export.
+    """Record the outcome of a schedule's due run, and return its due time. Only a started run creates an export.
 
-    Return None if the run must wait until the previous export finishes, or until a database rewind is reviewed.
+    Return None if the run must wait until an earlier export finishes, or until a database rewind is reviewed.
     """
     due_at = schedule.next_run_at
     if due_at is None or find_open_rewind() is not None:
@@ -41,10 +49,11 @@ def _start(schedule: Schedule, now: datetime) -> datetime | None:
     following = schedule.get_next_run(due_at)
     is_late = now - due_at > timedelta(hours=schedule.window_hours)
     is_overtaken = following is not None and following <= now
-    is_blocked = _is_previous_unfinished(schedule)
-    outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_blocked, waits=schedule.waits)
+    outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_run_blocked(schedule, due_at), waits=schedule.waits)
     if outcome is None:
         return None
+    if outcome is RunOutcome.STARTED and is_empty_day(schedule, due_at):
+        outcome = RunOutcome.NOBODY
     record_run(schedule, due_at, outcome)
     return due_at
 
@@ -54,7 +63,7 @@ def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None
 
     Args:
         is_late: True if the run is more than `window_hours` overdue, or the next run is already due.
-        is_blocked: True if the schedule's previous export is still unfinished.
+        is_blocked: True if an unfinished export is in the way; see `is_run_blocked()`.
         waits: True if the schedule is configured to delay a blocked run instead of skipping it.
     """
     if is_blocked and waits and not is_late:
@@ -66,10 +75,31 @@ def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None
     return RunOutcome.STARTED
 
 
-def _is_previous_unfinished(schedule: Schedule) -> bool:
-    started = schedule.runs.filter(outcome=RunOutcome.STARTED).order_by("-due_at")
-    status = started.values_list("job__status", flat=True).first()
-    return status is not None and status not in TERMINAL
+def is_run_blocked(schedule: Schedule, due_at: datetime) -> bool:
+    """Return whether the schedule has an unfinished export, other than those for the anniversaries of other days.
+
+    Those keep their day, so they cannot make up for a run that is skipped. A delta does not keep its day.
+    """
+    unfinished = ExportJob.objects.filter(created_by=schedule.actor, status__in=UNFINISHED)
+    job_ids = list(unfinished.values_list("id", flat=True))
+    if not job_ids:
+        return False
+
+    contract = read_contract(schedule.destination.active_contract_id)
+    if contract is None or not Mailing(schedule.destination, schedule.selection, {}).counts_anniversaries:
+        return True
+    if contract.proof.overwrites:
+        return True  # Files that had waited together would overwrite each other unread.
+
+    zone = ZoneInfo(contract.time_zone)
+    day = due_at.astimezone(zone).date()
+    entries = [*contract.filters, *list_valid_conditions(schedule.selection)]
+    for earlier in schedule.runs.filter(job_id__in=job_ids).order_by("-due_at"):
+        # An export keeps its selection when its schedule is edited.
+        its_entries = [*contract.filters, *list_valid_conditions(load_mailing(cast("UUID", earlier.job_id)).selection)]
+        if not have_other_anniversaries(entries, day, its_entries, earlier.due_at.astimezone(zone).date()):
+            return True
+    return False
 
 
 def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome) -> None:

@@ -150,10 +150,12 @@ class EarlyRun(NamedTuple):
 
 
 def find_early_run(old: Schedule, new: Schedule) -> EarlyRun | None:
-    """Return the next run of `new` if it is earlier than that of `old`, unless `old` has never started an export."""
+    """Return the next run of `new` if it is earlier than that of `old`, unless `old` has never run."""
     if new.next_run_at is None:
         return None
-    last_run_at = old.runs.filter(outcome=RunOutcome.STARTED).aggregate(last=Max("due_at"))["last"]
+    last_run_at = old.runs.filter(outcome__in=(RunOutcome.STARTED, RunOutcome.NOBODY)).aggregate(last=Max("due_at"))[
+        "last"
+    ]
     if last_run_at is None:
         return None
 

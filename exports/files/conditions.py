@@ -144,16 +144,27 @@ def _compose_comparison(
     )
 
 
-def have_other_anniversaries(entries: Iterable[FilterEntry], day: date, other_day: date) -> bool:
-    """Return whether an anniversary condition keeps the files of two days from having any contact in common."""
+def have_other_anniversaries(
+    entries: Iterable[FilterEntry], day: date, other_entries: Iterable[FilterEntry], other_day: date
+) -> bool:
+    """Return whether anniversary conditions keep two files from having any contact in common.
+
+    Each file is given by its conditions and its day.
+    """
+    ours = _find_required_anniversaries(entries, day)
+    theirs = _find_required_anniversaries(other_entries, other_day)
+    return any(ours[field].isdisjoint(theirs[field]) for field in ours.keys() & theirs.keys())
+
+
+def _find_required_anniversaries(entries: Iterable[FilterEntry], day: date) -> dict[str, set[str]]:
+    """Return, by field, the days on which a contact must have an anniversary to be selected."""
+    required: dict[str, set[str]] = {}
     for entry in entries:
         # A group, or "or empty", lets other contacts through as well.
         if isinstance(entry, Condition) and entry.operator in ANNIVERSARIES and not entry.include_empty:
-            ours = _list_anniversaries(*_get_period(entry, day))
-            theirs = _list_anniversaries(*_get_period(entry, other_day))
-            if set(ours).isdisjoint(theirs):
-                return True
-    return False
+            days = set(_list_anniversaries(*_get_period(entry, day)))
+            required[entry.field] = required.get(entry.field, days) & days
+    return required
 
 
 def _get_period(condition: Condition, day: date) -> tuple[date, date]:

@@ -85,9 +85,8 @@ _NO_DEFAULT_COUNTRY: Final = (
     "A contact manager can import them again, with their “Default country” in the mapping."
 )
 _NO_ANNIVERSARY: Final = (
-    "A held export blocks the later runs of its schedule. If nobody has an anniversary this time, waiting will "
-    "not help, so cancel the export. To avoid such holds, turn on “Send empty files”, which covers the whole contract. "
-    "If the anniversary is a condition of the contract, also turn off “Hold on a large change in size”."
+    "If nobody had an anniversary on its day, cancel the export. "
+    "If you leave it on hold and the contacts change, that day's file can still be sent, even days later."
 )
 
 

@@ -198,7 +198,7 @@ class ContactQuery:
 
         The contacts table has the alias `contact`. The statement has no ORDER BY clause.
         """
-        passes = sql.SQL(" AND ").join(step.predicate for step in self.steps if step.predicate)
+        passes = self._passes_predicates()
         if self.rule:
             return _WINNERS.format(expressions=expressions, judged=self.judge(passes, is_eligible=True))
         return sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {}").format(expressions, self._is_live(), passes)
@@ -244,6 +244,12 @@ class ContactQuery:
     def count(self) -> int:
         ((count,),) = execute(self.select(sql.SQL("count(*)")).as_string(), prepare=False)
         return int(count)
+
+    def exists(self) -> bool:
+        """Return whether anyone is selected. "One row per" cannot change that, so the search ends at the first."""
+        select = sql.SQL("SELECT EXISTS (SELECT FROM contacts contact WHERE {} AND {})")
+        ((found,),) = execute(select.format(self._is_live(), self._passes_predicates()).as_string(), prepare=False)
+        return bool(found)
 
     def describe_empty_columns(self) -> str:
         """Return a warning if more than half of a column is empty in the first rows of a full file, or else ""."""
@@ -368,6 +374,9 @@ class ContactQuery:
         day = None if self.contract.only_changes else self.day
         zone = self.contract.time_zone
         return compose_entry(entry, self.fields, zone, anniversary_day=day, or_invalid=or_invalid, lists=self.lists)
+
+    def _passes_predicates(self) -> sql.Composed:
+        return sql.SQL(" AND ").join(step.predicate for step in self.steps if step.predicate)
 
     def _is_live(self) -> sql.Composed:
         return sql.SQL("contact.tenant_id = {} AND contact.external_id IS NOT NULL").format(self.tenant_id)

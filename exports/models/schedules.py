@@ -64,7 +64,7 @@ class Schedule(Recurring):
         column_values: The text of the contract's per-export columns, by header.
         next_run_at: When the next run is due. None while the schedule is disabled.
         window_hours: The maximum number of hours by which a run may start late.
-        waits: What happens if a run is due before the previous export has finished. If true, the run
+        waits: What happens if an unfinished export blocks a run; see `is_run_blocked()`. If true, the run
             waits for that export. If false, the run is skipped.
     """
 
@@ -120,6 +120,7 @@ class RunOutcome(models.TextChoices):
     MISSED = "Missed", "Missed: not started within the maximum delay"
     SKIPPED = "Skipped", "Skipped: the previous export was unfinished"
     DISABLED = "Disabled", "Skipped: exports to the partner were disabled"
+    NOBODY = "Nobody", "No file: nobody had an anniversary"
     DROPPED = "Dropped", "Settled in the review after a restore or failover"
 
 

@@ -20,7 +20,7 @@ from django.utils import timezone
 from exports.access import TenantScope
 from exports.actions.bulk_action import BULK_ACTIONS
 from exports.actions.change_contract import CONNECTION_TESTS
-from exports.actions.run_schedules import SCHEDULES
+from exports.actions.run_schedules import SCHEDULES, is_run_blocked
 from exports.background.broker import is_broker_ready
 from exports.background.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, ComponentStatus, read_heartbeats
 from exports.choices import HoldCause
@@ -59,7 +59,7 @@ from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
 from exports.queue.problems import find_export_problems
 from exports.queue.sources import find_long_waits
-from exports.states import TERMINAL, Status
+from exports.states import Status
 
 MAX_STALLS: Final = 25
 MAX_RETENTION_AGE_SECONDS: Final = RETENTION_EVERY_SECONDS + 3600.0
@@ -327,17 +327,16 @@ def _find_expired_attempts(scope: TenantScope) -> Iterator[Stall]:
 
 def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
     enabled = scope.narrow(SCHEDULES.rows.exclude(next_run_at=None), "destination__tenant_id")
-    runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
-    previous = Subquery(runs.filter(outcome=RunOutcome.STARTED).values("job__status")[:1])
     late = []
-    for schedule in _list_overdue(enabled.annotate(previous=previous), SCHEDULES.due_at, or_failed=~Q(problem="")):
+    for schedule in _list_overdue(enabled, SCHEDULES.due_at, or_failed=~Q(problem="")):
         stall = Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due)
-        if schedule.waits and schedule.previous not in {None, *TERMINAL}:
+        if schedule.waits and is_run_blocked(schedule, schedule.due):
             stall = replace(stall, cause=Cause.BUSY, reason="It waits until its previous export has ended.")
         late.append(_blame(stall, schedule.problem))
     yield from _blame_rewind(late)
 
     # A missed run is reported until the partner's next export, whoever starts it.
+    runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
     latest = enabled.annotate(outcome=Subquery(runs.values("outcome")[:1]), due=Subquery(runs.values("due_at")[:1]))
     later = ExportJob.objects.filter(destination=OuterRef("destination"), created_at__gt=OuterRef("due"))
     reason = "A run was missed, because it could not start within its maximum delay."

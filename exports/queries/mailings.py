@@ -239,7 +239,7 @@ def _is_for_other_anniversaries(mailing: Mailing, other: ExportJob, due_times: M
 
     zone = ZoneInfo(contract.time_zone)
     entries = [*contract.filters, *list_valid_conditions(mailing.selection)]
-    return have_other_anniversaries(entries, ours.astimezone(zone).date(), theirs.astimezone(zone).date())
+    return have_other_anniversaries(entries, ours.astimezone(zone).date(), entries, theirs.astimezone(zone).date())
 
 
 def _find_disputed_failures(mailings: Sequence[Mailing]) -> list[UUID]:

@@ -26,6 +26,7 @@ from exports.files.builder import build
 from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
 from exports.models import Destination
+from exports.queries.findings import find_unaccepted_findings
 from exports.queue.holds import hold_for_review
 from exports.states import Authorization, FailureReason
 from exports.support.failpoints import failpoint
@@ -33,7 +34,6 @@ from exports.support.stop_signal import StopReason
 from exports.transports.base import Transfer, get_transport
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
-from exports.worker.file_checks import find_unaccepted_findings
 from exports.worker.progress import Phase
 
 logger = logging.getLogger(__name__)

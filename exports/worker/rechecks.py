@@ -29,11 +29,11 @@ from exports.files.selections import load_query
 from exports.models import ExportJob, Hold, Selection
 from exports.models.base import ClockTimestamp
 from exports.models.for_policy import ExportForPolicy, find_for_policy
+from exports.queries.findings import find_unaccepted_findings
 from exports.queries.mailings import find_repeats, load_mailing
 from exports.queue.holds import MAINTENANCE, MAX_HOLDS_PER_RUN, hold_for_review
 from exports.sql import execute
 from exports.states import TERMINAL
-from exports.worker.file_checks import find_unaccepted_findings
 
 MAX_RUN_SECONDS: Final = 2.0
 MAX_COUNT_SECONDS: Final = 100

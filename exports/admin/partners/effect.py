@@ -126,9 +126,9 @@ def _describe_schedule(schedule: Schedule | None) -> list[str]:
 
     lines.append(f"Starts up to {schedule.window_hours} hours late")
     if schedule.waits:
-        lines.append("Waits if the previous export is unfinished")
+        lines.append("Waits if an unfinished export blocks a run")
     else:
-        lines.append("Skips a run if the previous export is unfinished")
+        lines.append("Skips a run that an unfinished export blocks")
     return lines
 
 

@@ -88,6 +88,10 @@ class ScheduleForm(TimesForm, SelectionForm):
         label="If the previous export is unfinished",
         choices=[(False, "Skip the run"), (True, "Wait, up to the maximum delay")],
         coerce=lambda value: value == "True",
+        help_text=(
+            "A run for the anniversaries of other days starts anyway. "
+            "That does not apply if the partner's files are overwritten, or have only changes."
+        ),
     )
     is_on = forms.BooleanField(label="Enabled", required=False, initial=True)
 

@@ -33,7 +33,7 @@ from exports.admin.base import navigation
 from exports.admin.base.access import covers_all_tenants, has_many_tenants, may, selected_scope, tenant_scope
 from exports.admin.base.colleagues import name_colleagues_in_all_tenants
 from exports.admin.base.filters import OpenHoldFilter
-from exports.admin.base.formats import format_row_count, moment_tag, render_component, time_tag
+from exports.admin.base.formats import format_count, format_row_count, moment_tag, render_component, time_tag
 from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
 from exports.admin.base.lists import PAGE_SIZE, ConsoleAdmin
 from exports.admin.base.request_ids import request_id_for
@@ -402,7 +402,6 @@ class EndView(FormPage[Hold]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         hold = self.record
         cause = Notice("amber", format_html("On hold since {}: {}", moment_tag(hold.created_at), hold.reason))
-        effects = ["Waiting exports start within seconds, unless they have a later start time or another hold."]
         if job := self.job:
             links = [*_list_cause_links(self.request, hold, job), ("Open the export", self.get_back_url())]
             if may(self.request, "cancel_exportjob"):
@@ -413,6 +412,10 @@ class EndView(FormPage[Hold]):
                 "It is sent if it looks like the one described here.",
             ]
             kwargs.update(is_risky=True, repeat=build_warning(self.request, load_mailing(job.id), job))
+        else:
+            effects = [self._describe_waiting_exports()]
+        if hold.cause == HoldCause.UNREACHABLE:
+            effects.append("We connect again as soon as there is a file to send or a response to look for.")
         if self._holds_exports_to_reject():
             effects.append(
                 "An export is rejected instead if its partner is still disabled or its organization inactive."
@@ -420,16 +423,33 @@ class EndView(FormPage[Hold]):
         button = END_HOLD[HoldCause(hold.cause)]
         return super().get_context_data(notice=cause, effects=effects, button=button, **kwargs)
 
-    def _holds_exports_to_reject(self) -> bool:
+    def _find_waiting_exports(self) -> QuerySet[ExportJob]:
         hold = self.record
         targets = {"id": hold.job_id, "destination_id": hold.destination_id, "tenant_id": hold.tenant_id}
         scope = {name: value for name, value in targets.items() if value is not None}
+        return tenant_scope(self.request).narrow(ExportJob.objects.filter(status=Status.QUEUED, **scope))
+
+    def _describe_waiting_exports(self) -> str:
+        """Say how many exports can start, because a schedule of anniversaries adds one for each day of a pause."""
+        count = self._find_waiting_exports()[:MAX_COUNTED].count()
+        if not count:
+            return "No export is waiting."
+
+        hold = self.record
+        query = {"status": Status.QUEUED.value}
+        if hold.destination_id:
+            query["destination"] = str(hold.destination_id)
+        elif hold.tenant:
+            query["tenant"] = hold.tenant.slug
+        url = reverse("admin:exports_exportjob_changelist", query=query)
+        text = '<a href="{}">{} exports are waiting</a>. They start within seconds, unless they have {}.'
+        if count == 1:
+            text = '<a href="{}">{} export is waiting</a>. It starts within seconds, unless it has {}.'
+        return format_html(text, url, format_count(count, MAX_COUNTED), "a later start time or another hold")
+
+    def _holds_exports_to_reject(self) -> bool:
         is_disabled = Q(destination__is_enabled=False) | Q(tenant__is_active=False)
-        return (
-            tenant_scope(self.request)
-            .narrow(ExportJob.objects.filter(is_disabled, status=Status.QUEUED, **scope))
-            .exists()
-        )
+        return self._find_waiting_exports().filter(is_disabled).exists()
 
     def act(self, form: EndForm) -> HttpResponse | None:
         reason = form.cleaned_data["reason"]

@@ -2,18 +2,16 @@
 
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Any
-from uuid import uuid4
 
 import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.actions.run_schedules import record_run
 from exports.admin.exports.urls import export_url
-from exports.contacts.conditions import Condition
-from exports.files.selections import build_selection, save_selection
 from exports.models import CreationRequest, ExportJob, Hold, RunOutcome, Schedule
 from exports.worker import rechecks
 from tests.support import transitions
+from tests.support.anniversaries import ON_THE_DAY, TERMS, add_schedule, born_on, receive
 from tests.support.console.pages import (
     EXPORTS,
     enter_condition,
@@ -25,7 +23,6 @@ from tests.support.console.pages import (
 )
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
-from tests.support.factories import ScheduleFactory
 from tests.support.letter_shop import LetterShop, run_queued_exports
 from tests.support.queries import get_export, reload
 from tests.support.recovery import recover
@@ -34,16 +31,9 @@ from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-TERMS: dict[str, Any] = {"columns": ["external_id"], "file_name": "c_{yyyy}{mm}{dd}_{nnn}.csv"}
-ON_THE_DAY = {"field": "birthday", "operator": "anniversary_within_days", "values": ["0"]}
-
 
 def day_at(offset: int) -> date:
     return datetime.now(UTC).date() + timedelta(days=offset)
-
-
-def born_on(**days: date) -> dict[str, dict[str, str]]:
-    return {name: {"birthday": f"1984-{day:%m-%d}"} for name, day in days.items()}
 
 
 def start_run(schedule: Schedule, day: date) -> ExportJob:
@@ -57,19 +47,6 @@ def fail_run(schedule: Schedule, day: date) -> ExportJob:
     job = start_run(schedule, day)
     transitions.claim(job, schedule.destination)
     return transitions.fail(reload(job))
-
-
-def add_schedule(shop: LetterShop, *conditions: dict[str, Any]) -> Schedule:
-    selection = None
-    if conditions:
-        selection, _ = build_selection(shop.tenant.id, uuid4(), [Condition(**entry) for entry in conditions], None)
-        save_selection(selection)
-    return ScheduleFactory.create(destination=shop.destination, selection=selection, next_run_at=None)
-
-
-def receive(shop: LetterShop) -> dict[str, list[str]]:
-    run_queued_exports(shop.worker)
-    return {name: content.decode().split()[1:] for name, content in shop.read_files().items()}
 
 
 @pytest.mark.parametrize(
@@ -212,8 +189,8 @@ def test_day_without_birthdays_does_not_take_a_later_one(partner: PartnerAccount
     operator = shop.sign_in_as("Export operators")
     assert "On hold" in text_of(operator.get("/admin/exports/schedule/"))
     advice = text_of(operator.get(export_url(empty.id)))
-    for step in ("cancel the export", "turn on “Send empty files”", "turn off “Hold on a large change in size”"):
-        assert step in advice
+    assert "If nobody had an anniversary on its day, cancel the export." in advice
+    assert "that day's file can still be sent, even days later. The hold ends by itself" in advice
 
     submit_form(operator, export_url(empty.id, "cancel"), reason="No birthdays")
     assert "not from the day of the earlier one" in text_of(operator.get(export_url(empty.id, "again"), follow=True))

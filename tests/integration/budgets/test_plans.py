@@ -12,8 +12,8 @@ from psycopg import sql
 from config.dev.stack import Stack
 from exports.conf import get_settings
 from exports.files.source import ContactQuery
+from exports.queries.findings import PREVIOUS_FILES
 from exports.sql import PARAMETER, STATEMENTS
-from exports.worker.file_checks import PREVIOUS_FILES
 from reconciliation.recovery import find_expired_attempts
 from tests.support.contracts import make_contract
 from tests.support.database.parameters import make_parameters

@@ -26,6 +26,8 @@ _RECOVERY = "features/accounts/test_account_recovery.py"
 _STALLS = "integration/operations/test_stalls.py"
 _JOBS = "integration/resilience/test_jobs.py"
 _POLLING = "protocol/reconciliation/test_polling.py"
+_REFUSED_POLLS = "protocol/reconciliation/test_refused_polls.py"
+_BIRTHDAYS = "features/schedules/test_daily_birthdays.py"
 _SLOW = "integration/resilience/test_neighbours.py::test_partner_with_its_share_of_slow_exports_waits_for_one_to_end"
 _DOWNLOADS = "features/downloads/test_downloading.py"
 _DOWNLOAD_RACES = "integration/downloads/test_races.py"
@@ -205,6 +207,15 @@ GUARDS = [
     ("database.pool", " or borrowed.in_atomic_block", "", "protocol/database/test_pool.py"),
     ("reconciliation.polling", "if is_locked:", "if True:", _POLLING),
     ("transports.remote.polling", "is_delivering or ", "", _POLLING),
+    ("transports.remote.polling", "is_response_awaited and ", "", _REFUSED_POLLS),
+    ("transports.remote.polling", " and error.is_access_refused", "", _REFUSED_POLLS),
+    ("actions.run_schedules", "if contract.proof.overwrites:", "if False:", _BIRTHDAYS),
+    ("actions.run_schedules", "entries, day, its_entries,", "entries, day, entries,", _BIRTHDAYS),
+    ("actions.run_schedules", 'order_by("-due_at"):', 'order_by("-due_at")[:1]:', _BIRTHDAYS),
+    ("queries.empty_days", "contract.send_empty or ", "", _BIRTHDAYS),
+    ("queries.empty_days", "if _has_pending_imports(partner.tenant_id):", "if False:", _BIRTHDAYS),
+    ("queries.empty_days", "if not _widen_query(query, field).exists():", "if False:", _BIRTHDAYS),
+    ("queries.empty_days", " == [Check.NO_CONTACTS]", " != []", _BIRTHDAYS),
     ("reconciliation.polling", "responds, _may_await(within=RESPONSE_POLL_INTERVAL)", "responds", _POLLING),
     ("transports.download.transport", "share_links(attempt.job.tenant_id)", "pass", _DOWNLOAD_RACES),
     ("transports.download.transport", "sends_contacts=True", "sends_contacts=False", _DOWNLOAD_RACES),

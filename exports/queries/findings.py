@@ -1,4 +1,4 @@
-"""Runs the safety checks on an export file, ignoring findings that a user has already accepted."""
+"""Runs the safety checks on a file, and compares their findings with those that a user has already accepted."""
 
 from collections.abc import Sequence
 from typing import Final, NamedTuple
@@ -68,26 +68,9 @@ def find_unaccepted_findings(
     Args:
         earlier_import_ids: The imports that held exports when the attempt began.
     """
-    parameters = {
-        "destination_id": job.destination_id,
-        "tenant_id": job.tenant_id,
-        "list_ids": [used.id for used in counts.lists],
-        "import_ids": list(earlier_import_ids),
-    }
-    [(last_file, imports)] = execute(_CONTEXT, parameters)
-
-    previous_size = None
-    if last_file:
-        previous_size = _FILE.validate_json(last_file).counts.contract_size
-    findings = list(run_checks(contract, counts, rows=counts.rows, previous_size=previous_size, now=timezone.now()))
-    if last_file:
-        findings += _check_steps(_measure(counts, contract, selection), job.destination_id, last_file)
-
-    for status, list_name in imports:
-        check = Check.IMPORT_FAILED if status == ImportStatus.FAILED else Check.IMPORT_WAITING
-        finding = Finding(check=check, field=list_name)
-        if finding not in findings:  # Several imports may have failed in the same way.
-            findings.append(finding)
+    findings = list_findings(
+        job.destination_id, job.tenant_id, contract, counts, selection, earlier_import_ids=earlier_import_ids
+    )
     if not findings:
         return []
 
@@ -98,6 +81,39 @@ def find_unaccepted_findings(
         if not is_accepted:
             unaccepted.append(_add_cause(finding, job))
     return unaccepted
+
+
+def list_findings(
+    destination_id: UUID,
+    tenant_id: UUID,
+    contract: ContentTerms,
+    counts: BuildCounts,
+    selection: Selection | None,
+    *,
+    earlier_import_ids: Sequence[UUID] = (),
+) -> list[Finding]:
+    """Run all safety checks on a file with these counts. The file and its export need not exist."""
+    parameters = {
+        "destination_id": destination_id,
+        "tenant_id": tenant_id,
+        "list_ids": [used.id for used in counts.lists],
+        "import_ids": list(earlier_import_ids),
+    }
+    [(last_file, imports)] = execute(_CONTEXT, parameters)
+
+    previous_size = None
+    if last_file:
+        previous_size = _FILE.validate_json(last_file).counts.contract_size
+    findings = list(run_checks(contract, counts, rows=counts.rows, previous_size=previous_size, now=timezone.now()))
+    if last_file:
+        findings += _check_steps(_measure(counts, contract, selection), destination_id, last_file)
+
+    for status, list_name in imports:
+        check = Check.IMPORT_FAILED if status == ImportStatus.FAILED else Check.IMPORT_WAITING
+        finding = Finding(check=check, field=list_name)
+        if finding not in findings:  # Several imports may have failed in the same way.
+            findings.append(finding)
+    return findings
 
 
 def _add_cause(finding: Finding, job: ExportJob) -> Finding:
