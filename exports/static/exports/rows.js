@@ -1,4 +1,4 @@
-/* Adapts the inputs of condition and column rows to the chosen field's type, and separates pasted cells.
+/* Adapts the inputs of condition and column rows to the chosen field's type, and separates pasted values.
    The server validates them regardless. */
 
 "use strict";
@@ -14,6 +14,12 @@
     };
     /* A spreadsheet separates copied cells with tabs and line breaks, and quotes a cell that contains either. */
     const CELL = /"(?<quoted>(?:[^"]|"")*)"(?=[\t\r\n]|$)|[^\t\r\n]+/g;
+    /* In other text, such as an email, a comma separates values too. */
+    const VALUE = /"(?<quoted>(?:[^"]|"")*)"(?= *(?:[,\t\r\n]|$))|[^,\s][^,\t\r\n]*/g;
+    /* A line break or a tab that has no comma beside it. */
+    const BARE_BREAK = /[^,\s][^\S\t\r\n]*[\t\r\n]\s*[^,\s]/;
+    const SPLIT_WARNING = "Check the pasted values. A name with a comma or a line break in it may have been split in two. "
+        + "To keep a comma in a name, put the name in quotes.";
 
     function offerOptions(select, type) {
         for (const option of select.options) {
@@ -74,29 +80,47 @@
         show(input("prefer"), input("merge_by").value !== "");
     }
 
-    function readCell(match) {
-        const text = match.groups.quoted?.replaceAll('""', '"') ?? match[0];
-        return text.replace(/[\t\r\n]+/g, " ").trim();
+    function split(text, pattern) {
+        const parts = [...text.matchAll(pattern)].map((match) => match.groups.quoted?.replaceAll('""', '"') ?? match[0]);
+        return parts.map((part) => part.replace(/[\t\r\n]+/g, " ").trim()).filter(Boolean);
     }
 
     function quoteIfNeeded(value) {
         return /[,"]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
     }
 
-    /* The browser would join the cells with spaces, into one value that no contact has. */
-    function pasteCells(event) {
+    function withoutSpaces(text) {
+        return text.replace(/\s/g, "");
+    }
+
+    /* That the HTML has a table is not enough, because an email may use one for its layout or its signature. */
+    function areTableCells(texts, html) {
+        // Keep only the tables' bare tags. Any style would violate the Content Security Policy.
+        const tables = html.replace(/<(\/?(?:table|tr|td|th)\b)?[^>]*>/gi, (_tag, name) => name ? `<${name}>` : "");
+        const cells = new DOMParser().parseFromString(tables, "text/html").querySelectorAll("td, th");
+        const contents = new Set([...cells].map((cell) => withoutSpaces(cell.textContent)));
+        return texts.every((text) => contents.has(withoutSpaces(text)));
+    }
+
+    /* The browser would join the lines or cells with spaces, into one value that no contact has. */
+    function pasteValues(event, doubtfulPastes) {
         const input = event.target;
         if (!input.matches('input[name$="-value"]')) return;
 
         const text = event.clipboardData.getData("text/plain");
-        const cells = [...text.matchAll(CELL)].map(readCell).filter(Boolean);
-        const [firstLine] = text.trim().split(/[\r\n]/);
-        const isSeparated = firstLine.trimEnd().endsWith(",");
-        if (cells.length < 2 || isSeparated) return;
+        const cells = split(text, CELL);
+        if (cells.length < 2) return;
+
+        const cellsWithCommas = cells.filter((cell) => cell.includes(","));
+        // No name begins or ends with a comma, so such cells are the lines of a list.
+        const isList = cellsWithCommas.some((cell) => cell.startsWith(",") || cell.endsWith(","));
+        const keepsCommas = !isList && areTableCells(cellsWithCommas, event.clipboardData.getData("text/html"));
+        let values = (keepsCommas ? cells : split(text, VALUE)).map(quoteIfNeeded).join(", ");
+        // No rule can tell "Halle, Saale", or a "Bad Homburg" that was wrapped, from two values.
+        if (!keepsCommas && BARE_BREAK.test(text)) doubtfulPastes.push(values);
 
         const before = input.value.slice(0, input.selectionStart).trim();
         const after = input.value.slice(input.selectionEnd).trim();
-        let values = cells.map(quoteIfNeeded).join(", ");
         if (before && !before.endsWith(",")) values = `, ${values}`;
         if (after && !after.startsWith(",")) values = `${values}, `;
 
@@ -105,12 +129,28 @@
         document.execCommand("insertText", false, values);
     }
 
+    /* The warning is shown for as long as the input has a doubtful paste that nobody has edited. */
+    function enablePasting(row, input) {
+        const doubtfulPastes = [];
+        const warning = Object.assign(document.createElement("p"), { className: "notice amber", textContent: SPLIT_WARNING });
+        warning.setAttribute("role", "alert");
+
+        const updateWarning = () => {
+            const { disabled, value } = input("value");
+            if (disabled || !doubtfulPastes.some((pasted) => value.includes(pasted))) warning.remove();
+            else if (!warning.isConnected) row.after(warning); // Inserting it again would repeat its alert.
+        };
+        row.addEventListener("paste", (event) => pasteValues(event, doubtfulPastes));
+        row.addEventListener("input", updateWarning);
+        row.addEventListener("change", updateWarning);
+    }
+
     for (const row of document.querySelectorAll("[data-row]")) {
         const input = (name) => row.querySelector(`[name$="-${name}"], [name="${name}"]`);
         const adapt = { condition: adaptCondition, column: adaptColumn, rule: adaptRule }[row.dataset.row];
         const update = () => adapt(input, input("field")?.selectedOptions[0].dataset.types, row);
         row.addEventListener("change", update);
-        if (row.dataset.row === "condition") row.addEventListener("paste", pasteCells);
+        if (row.dataset.row === "condition") enablePasting(row, input);
         update();
     }
 })();
