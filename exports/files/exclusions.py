@@ -1,7 +1,7 @@
 """Finds the conditions that are meant to leave contacts out, but leave nobody out because of how they are spelled."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from psycopg import sql
@@ -33,31 +33,34 @@ def describe_idle_exclusions(entries: Iterable[FilterEntry], fields: Fields) -> 
             if not count_on_list(get_list(condition, fields), limit=1):
                 yield f"No contact is on the list “{condition.values[0]}”, so it leaves nobody out."
         elif condition.operator in _EXCLUDING and (unknown := _find_unknown(condition, fields)):
-            named = " or ".join(f"“{text}”" for text in unknown[:MAX_NAMED_VALUES])
-            if more := unknown[MAX_NAMED_VALUES:]:
-                named += f" or {len(more):,} more of the values"
+            named = _name_values(unknown, "or")
             yield f"No contact has {named} in {fields[condition.field].label}, so nobody is left out for that."
 
 
 def describe_joined_values(entries: Iterable[FilterEntry], fields: Fields) -> Iterator[str]:
-    """Yield a note for each exclusion whose only value may be meant as several, such as "10115 20457".
+    """Yield one note for each exclusion with values that may each be meant as several, such as "Berlin; Bonn".
 
-    No contact is read, so anyone may see the notes. They are not errors, because "New York" is one value.
+    No contact is read, so anyone may see the notes. They are not errors, because "Halle, Saale" is one value.
     """
     for condition in _list_distinct(entries):
-        if condition.field not in fields or len(condition.values) != 1:
+        joined = _find_joined(condition)
+        if condition.field not in fields or not joined:
             continue
-        (text,) = condition.values
         match condition.operator:
-            case Operator.NONE_OF if re.search(r"[\s,;]", text):
+            case Operator.NONE_OF | Operator.HAS_NONE:
                 step = "separate them with commas, outside any quotes"
-            case Operator.IS_NOT if re.search(r"[,;]", text):
+            case Operator.IS_NOT:
                 step = "use “is none of”"
-            case Operator.NOT_CONTAINS if re.search(r"[,;]", text):
+            case Operator.NOT_CONTAINS:
                 step = "add a condition for each"
             case _:
                 continue
-        yield f"{fields[condition.field].label}: “{text}” counts as one value. To leave out several, {step}."
+
+        first, *others = joined
+        note = f"{fields[condition.field].label}: “{first}” counts as one value."
+        if others:
+            note += f" The same goes for {_name_values(others, 'and')}."
+        yield f"{note} To leave out several, {step}."
 
 
 def check_tags(entries: Iterable[FilterEntry], fields: Fields) -> None:
@@ -76,6 +79,21 @@ def check_tags(entries: Iterable[FilterEntry], fields: Fields) -> None:
 def _list_distinct(entries: Iterable[FilterEntry]) -> list[Condition]:
     """Return each condition once. A partner's schedules often share one."""
     return list(dict.fromkeys(walk(entries)))
+
+
+def _name_values(texts: Sequence[str], conjunction: str) -> str:
+    names = [f"“{text}”" for text in texts[:MAX_NAMED_VALUES]]
+    if more := texts[MAX_NAMED_VALUES:]:
+        names.append(f"{len(more):,} more of the values")
+    return f" {conjunction} ".join(names)
+
+
+def _find_joined(condition: Condition) -> list[str]:
+    """Return the distinct values that contain a separator."""
+    # A space is suspect in a lone "10115 20457", but not in "Berlin, New York", whose author knows to use commas.
+    is_lone = condition.operator == Operator.NONE_OF and len(condition.values) == 1
+    separator = r"[\s,;]" if is_lone else r"[,;]"
+    return [text for text in dict.fromkeys(condition.values) if re.search(separator, text)]
 
 
 def _find_unknown(condition: Condition, fields: Fields) -> list[str]:

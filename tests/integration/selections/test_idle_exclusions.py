@@ -11,7 +11,15 @@ from exports.actions import run_schedules
 from exports.admin.partners.base import destination_url, version_url
 from exports.contacts.store import save_contacts
 from exports.models import ExportJob, Schedule
-from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, sign_in_with_all_roles, submit_form, text_of
+from tests.support.console.pages import (
+    EXPORTS,
+    enter_condition,
+    fields_of,
+    sign_in_as,
+    sign_in_with_all_roles,
+    submit_form,
+    text_of,
+)
 from tests.support.constants import ALIASES
 from tests.support.contracts import finish_test
 from tests.support.factories import ContactFieldFactory, ContractFactory, ListFactory
@@ -174,3 +182,23 @@ def test_author_and_approver_are_told_of_one_value(german_partner: GermanPartner
     finish_test(german_partner.destination.contracts.latest("version"))
 
     assert note in text_of(sign_in_as("Export administrators", german_partner.tenant).get(proposed["Location"]))
+
+
+def test_operator_gets_one_note_for_all_joined_values_of_a_condition(german_partner: GermanPartner) -> None:
+    operator = sign_in_as("Export operators", german_partner.tenant)
+    entered = enter_cities("none_of", 'New York, "Berlin, Hamburg", Bremen;Köln, Bremen;Köln', "Kiel, Ulm;Bonn")
+
+    page = text_of(submit_form(operator, START, preview="yes", **entered))
+
+    assert "City: “Berlin, Hamburg” counts as one value. The same goes for “Bremen;Köln”. To leave out" in page
+    assert "City: “Ulm;Bonn” counts as one value. To leave out" in page
+    assert page.count("counts as one value") == 2
+
+
+def test_excluded_tag_with_a_comma_gets_the_note(tagged: GermanPartner) -> None:
+    operator = sign_in_as("Export operators", tagged.tenant)
+    entered = enter_condition("tags", "has_none", 'No mail, "Gala, 2026"')
+
+    page = text_of(submit_form(operator, START, preview="yes", **entered))
+
+    assert "“Gala, 2026” counts as one value. To leave out several, separate them with commas" in page
