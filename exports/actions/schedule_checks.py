@@ -98,7 +98,8 @@ class Overlap(NamedTuple):
     def describe(self) -> str:
         return (
             f"The {_name(self.schedule)} and the {_name(self.other)} would both send the same contacts on "
-            f"{_format_run(self.due_at, self.schedule)}. Keep only one of them, or give them different days."
+            f"{_format_run(self.due_at, self.schedule)}. "
+            "Keep only one of them, or give them different days or different times."
         )
 
 

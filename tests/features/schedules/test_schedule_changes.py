@@ -319,6 +319,27 @@ def test_form_names_the_minute_that_two_schedules_would_share(ann: RoleClient, l
     assert ann.post(ADD, fields_of(refused) | enter_condition("city", "is", "Kiel")).status_code == 302
 
 
+def test_refusal_of_a_weekly_and_a_monthly_schedule_has_advice_that_works(ann: RoleClient) -> None:
+    first_of_next_month = (datetime.now(UTC).replace(day=1) + timedelta(days=31)).replace(day=1)
+    submit_form(ann, ADD, cron_line=f"0 6 * * {first_of_next_month.isoweekday()}", **EVERYONE)
+
+    refused = submit_form(ann, ADD, cron_line="0 6 1 * *", **EVERYONE)
+
+    assert "give them different days or different times" in text_of(refused)
+    assert ann.post(ADD, fields_of(refused) | {"cron_line": "0 7 1 * *"}).status_code == 302
+
+
+def test_schedules_with_different_values_can_share_a_minute(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    columns = ["external_id", {"format": "per_export", "header": "Campaign"}]
+    ann = LetterShop(partner, local_worker, ANN_AND_BOB, columns=columns).sign_in_as("Export administrators")
+
+    def add(campaign: str) -> Any:
+        return submit_form(ann, ADD, days="* * *", at="06:00", **EVERYONE | {"value-Campaign": campaign})
+
+    assert [add("SPRING").status_code, add("WELCOME").status_code] == [302, 302]
+    assert OVERLAP in text_of(add("SPRING"))
+
+
 @pytest.mark.usefixtures("url")
 def test_schedule_that_would_overlap_cannot_be_enabled(ann: RoleClient, ran_at: datetime) -> None:
     disabled = submit_form(ann, ADD, days="* * *", at=f"{ran_at:%H:%M}", is_on="", **EVERYONE)
