@@ -17,6 +17,7 @@ from tests.support.factories import (
     DestinationFactory,
     ExportFactory,
     FeedEventFactory,
+    RefusedEventFactory,
     SubscriptionFactory,
     TenantFactory,
     UserFactory,
@@ -78,7 +79,7 @@ def test_administrator_creates_webhook_and_redelivers_event(
 
         page = f"{PAGES}{Subscription.objects.get().pk}/change/"
         text = text_of(administrator.get(page))
-        assert "Cancelled before sending began now Accepted. Redeliver" in text
+        assert "The “Cancelled before sending began” event now Accepted. Redeliver" in text
         assert "Issued signing secret by ada" in text
         again = f"{PAGES}{Subscription.objects.get().pk}/again/{receiver.events[0]['id']}/"
         assert f'href="{again}"' in administrator.get(page).content.decode()
@@ -86,6 +87,15 @@ def test_administrator_creates_webhook_and_redelivers_event(
         send_all()
 
     assert [event["id"] for event in receiver.events] == [receiver.events[0]["id"]] * 2
+
+
+def test_name_of_an_undelivered_event_does_not_read_as_its_result(administrator: RoleClient, tenant: Tenant) -> None:
+    webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.org/")
+    RefusedEventFactory.create(subscription=webhook, event__kind=FeedKind.COMPLETED, event__number=1)
+
+    page = administrator.get(f"{PAGES}{webhook.pk}/change/")
+
+    assert "Undelivered events The “Delivered” event" in text_of(page)
 
 
 def test_cannot_redeliver_an_unsent_event(administrator: RoleClient, tenant: Tenant) -> None:
