@@ -138,6 +138,10 @@ ACCOUNT_REAUTHENTICATION_REQUIRED = True
 ACCOUNT_RATE_LIMITS = {"login_failed": "5/5m/key", "request_password_reset": "5/5m/ip"}
 PASSWORD_RESET_TIMEOUT = 3600
 MFA_SUPPORTED_TYPES = ["totp", "webauthn", "recovery_codes"]
+MFA_FORMS = {
+    "authenticate": "exports.admin.team.second_factor.AuthenticateForm",
+    "reauthenticate": "exports.admin.team.second_factor.ReauthenticateForm",
+}
 MFA_PASSKEY_LOGIN_ENABLED = True
 MFA_TOTP_ISSUER = "Contact exports"
 MFA_TOTP_TOLERANCE = 1  # Accept a code 30 seconds early or late, to allow for clock skew.

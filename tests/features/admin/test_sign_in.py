@@ -149,6 +149,20 @@ def test_reauthentication_requires_second_factor_if_enabled(tenant: Tenant) -> N
     assert response.headers["Location"] == "/admin/account/second-factor/reauthenticate/"
 
 
+def test_both_prompts_for_the_second_factor_offer_and_take_a_recovery_code(tenant: Tenant) -> None:
+    vera = UserFactory.create(tenants=[tenant], role="Export viewers", username="vera")
+    AuthenticatorFactory.create(user=vera)
+    recovery: Any = AuthenticatorFactory.create(user=vera, recovery_codes=True)
+    codes = recovery.wrap().get_unused_codes()
+    web_client = RoleClient()
+    sign_in("vera", web_client=web_client)
+
+    for prompt in ("authenticate", "reauthenticate"):
+        page = f"/admin/account/second-factor/{prompt}/"
+        assert "enter one of your recovery codes" in text_of(web_client.get(page))
+        assert web_client.post(page, {"code": codes.pop()}).status_code == 302
+
+
 def expires_at() -> Any:
     return Session.objects.get().expire_date
 

@@ -87,13 +87,17 @@ class UnconfirmedAccountFactory(DjangoModelFactory[UnconfirmedAccount]):
 
 
 class AuthenticatorFactory(DjangoModelFactory[Authenticator]):
-    """Registers an authenticator app for a user. `secret` is the TOTP secret, in Base32."""
+    """Registers an authenticator app for a user, or `recovery_codes`. `secret` is the TOTP secret, in Base32."""
 
     class Meta:
         model = Authenticator
 
     class Params:
         secret = TOTP_SECRET
+        recovery_codes = factory.Trait(
+            type=Authenticator.Type.RECOVERY_CODES,
+            data=factory.LazyAttribute(lambda row: {"seed": get_adapter().encrypt(row.secret), "used_mask": 0}),
+        )
 
     user = factory.SubFactory(UserFactory)
     type = Authenticator.Type.TOTP
