@@ -206,7 +206,8 @@ class LiftView(ActionView):
     title = submit_label = "Lift suppression"
     effect = (
         "The person can be imported and exported again, unless another request applies. "
-        "Unsent notices are dismissed. Erased values are not restored."
+        "Unsent notices are dismissed. Erased values are not restored. "
+        "Partners who were already told to delete the person get no retraction, so someone must tell them."
     )
 
     def act(self, form: ReasonForm) -> None:

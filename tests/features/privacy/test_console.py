@@ -155,6 +155,12 @@ def test_lifting_suppression_requires_a_reason(
     assert ADDRESS in recipient.file_path(deliver(recipient, local_worker)).read_text()
 
 
+def test_lifting_says_that_partners_get_no_retraction(recipient: Recipient, officer: RoleClient) -> None:
+    page = officer.get(f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/lift/")
+
+    assert "told to delete the person get no retraction, so someone must tell them." in text_of(page)
+
+
 def test_privacy_pages_enforce_permissions_and_tenant_isolation(recipient: Recipient, officer: RoleClient) -> None:
     page = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/"
     other = TenantFactory.create()
