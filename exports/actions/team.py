@@ -209,6 +209,21 @@ def make_invitation_token(invitation: Invitation, *, is_emailed: bool) -> str:
     return signing.Signer(salt=_INVITATION_SALT).sign_object([str(invitation.id), is_emailed])
 
 
+def find_invitation_obstacle(invitation: Invitation) -> str:
+    """Return why the links of an unexpired invitation no longer work, or an empty string if they do."""
+    if User.objects.filter(email__iexact=invitation.email).exists():
+        return (
+            "This address now has an account, so the link no longer works. "
+            "Ask an owner to give that account this access."
+        )
+    if not may_grant(invitation.invited_by, Access.of_invitation(invitation)):
+        return (
+            f"The link no longer works, because {invitation.invited_by} can no longer grant this access. "
+            "If the colleague still needs an account, create a new invitation."
+        )
+    return ""
+
+
 def read_invitation_token(token: str) -> InvitationLink:
     """Validate the token of an invitation link.
 
@@ -224,8 +239,7 @@ def read_invitation_token(token: str) -> InvitationLink:
         invitation = Invitation.objects.get(id=invitation_id, expires_at__gt=timezone.now())
     except (signing.BadSignature, Invitation.DoesNotExist) as error:
         raise InvalidLinkError from error
-    has_account = User.objects.filter(email__iexact=invitation.email).exists()
-    if has_account or not may_grant(invitation.invited_by, Access.of_invitation(invitation)):
+    if find_invitation_obstacle(invitation):
         raise InvalidLinkError
     return InvitationLink(invitation, is_emailed)
 

@@ -3,7 +3,6 @@
 from typing import Any
 
 from django.contrib import messages
-from django.contrib.auth.models import User
 from django.core.mail import send_mail
 from django.db.models import Prefetch, QuerySet
 from django.http import HttpRequest, HttpResponse
@@ -25,7 +24,7 @@ from exports.models import Invitation, Tenant
 
 
 def find_invitations(scope: TenantScope) -> QuerySet[Invitation]:
-    """Return the pending invitations to join any tenant in `scope`.
+    """Return the unexpired invitations to join any tenant in `scope`.
 
     An invitation may also cover other tenants. Its `visible_tenants` attribute lists only the tenants
     in `scope`.
@@ -92,8 +91,8 @@ class InvitationView(Page[Invitation]):
         if self.record.invited_by == self.request.user and has_reauthenticated(self.request):
             link = _make_link(self.request, team.make_invitation_token(self.record, is_emailed=False))
 
-        has_account = User.objects.filter(email__iexact=self.record.email).exists()
-        return super().get_context_data(invitation=self.record, link=link, has_account=has_account, **kwargs)
+        obstacle = team.find_invitation_obstacle(self.record)
+        return super().get_context_data(invitation=self.record, link=link, obstacle=obstacle, **kwargs)
 
     def post(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         team.revoke_invitation(current_user(request), self.record)

@@ -51,7 +51,10 @@ class TeamView(Page[Any]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         scope = selected_scope(self.request)
         page = paginate(self.request, find_members(scope), Keyset(("username",), descending=False))
-        return super().get_context_data(page=page, invitations=find_invitations(scope), **kwargs)
+        invitations = [
+            (invitation, team.find_invitation_obstacle(invitation)) for invitation in find_invitations(scope)
+        ]
+        return super().get_context_data(page=page, invitations=invitations, **kwargs)
 
 
 class MemberPage(FormPage[User]):

@@ -182,6 +182,32 @@ def test_invalidated_invitation_link_returns_404(administrator: User, tenant: Te
     assert accept(page.context["link"]).status_code == 404
 
 
+@pytest.mark.parametrize(
+    ("cause", "explanation"),
+    [
+        ("deactivated", "ada can no longer grant this access"),
+        ("demoted", "ada can no longer grant this access"),
+        ("taken", "This address now has an account"),
+    ],
+)
+def test_team_page_marks_an_invitation_whose_link_is_dead(
+    administrator: User, tenant: Tenant, cause: str, explanation: str
+) -> None:
+    path = invite(administrator, tenant).wsgi_request.path
+    colleague = sign_in_as("Export administrators", tenant)
+    changes: dict[str, Any] = {
+        "deactivated": lambda: submit_form(colleague, f"/admin/team/{administrator.id}/", is_active=""),
+        "demoted": administrator.groups.clear,
+        "taken": lambda: UserFactory.create(email="vera@example.com"),
+    }
+    assert "Link no longer works" not in text_of(colleague.get("/admin/team/"))
+
+    changes[cause]()
+
+    assert "vera@example.com Link no longer works" in text_of(colleague.get("/admin/team/"))
+    assert explanation in text_of(colleague.get(path))
+
+
 def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: User, tenant: Tenant) -> None:
     path = invite(owner, tenant, is_owner="on").wsgi_request.path
     outsider = sign_in_as("Export administrators", TenantFactory.create())
