@@ -265,20 +265,24 @@
     }
 
     document.addEventListener("click", async ({ target }) => {
-        if (target.matches("[data-print]")) print();
-        if (target.matches("[data-tick-others]")) {
-            const radios = target.form.querySelectorAll(`[type="radio"][value="${target.dataset.tickOthers}"]`);
+        // The target can be inside the button: a browser's translation wraps the text in elements of its own.
+        const button = target.closest("button");
+        if (!button) return;
+
+        if (button.matches("[data-print]")) print();
+        if (button.matches("[data-tick-others]")) {
+            const radios = button.form.querySelectorAll(`[type="radio"][value="${button.dataset.tickOthers}"]`);
             for (const radio of radios) {
-                if (!target.form.elements[radio.name].value) radio.checked = true;
+                if (!button.form.elements[radio.name].value) radio.checked = true;
             }
         }
-        if (!target.matches("[data-copy]")) return;
+        if (!button.matches("[data-copy]")) return;
         try {
-            await navigator.clipboard.writeText(target.dataset.copy);
-            target.textContent = "Copied";
+            await navigator.clipboard.writeText(button.dataset.copy);
+            button.textContent = "Copied";
             announce("Copied");
         } catch {
-            prompt("Copy this text:", target.dataset.copy); // the clipboard API requires HTTPS
+            prompt("Copy this text:", button.dataset.copy); // the clipboard API requires HTTPS
         }
     });
 

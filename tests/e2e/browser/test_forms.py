@@ -6,9 +6,10 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, expect
 
 from exports.actions import bulk_action
+from exports.admin.exports.urls import export_url
 from exports.models import ContactImport, Destination, ExportJob, Subscription, Tenant
 from exports.states import Status
 from tests.support import samples
@@ -19,6 +20,12 @@ from tests.support.factories import ContactFactory, ContactFieldFactory, Destina
 from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+
+def click_translated(button: Locator) -> None:
+    """Wrap a button's text as Chrome's translation does, and click that text."""
+    button.evaluate("button => button.innerHTML = `<font><font>${button.innerHTML}</font></font>`")
+    button.locator("font font").click()
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
@@ -148,3 +155,30 @@ def test_editor_and_new_export_are_usable_on_a_phone(open_tab: Callable[..., Bro
     assert page.locator(".file-rows tbody tr").count() == 25
     assert page.evaluate("document.documentElement.scrollHeight") < 3 * 800
     assert page.evaluate("document.documentElement.scrollWidth") == 390
+
+
+def test_buttons_work_when_a_translation_has_wrapped_their_text(
+    open_tab: Callable[..., BrowserTab], tenant: Tenant
+) -> None:
+    destination = DestinationFactory.create(approved=True, tenant=tenant)
+    job, _ = (ExportFactory.create(destination=destination, unknown=True) for _ in range(2))
+    rita = open_tab(UserFactory.create(tenants=[tenant], role="Reconciliation staff"))
+    rita.context.grant_permissions(["clipboard-read", "clipboard-write"])
+
+    page = rita.open(export_url(job.id, "reconcile"))
+    click_translated(page.get_by_role("button", name="Copy an email for them"))
+    page.get_by_role("button", name="Copied").wait_for()
+    assert str(job.expected_file_name) in page.evaluate("navigator.clipboard.readText()")
+
+    rita.open(export_url(job.id, "receipt"))
+    page.evaluate("() => { window.print = () => window.hasPrinted = true; }")
+    click_translated(page.get_by_role("button", name="Print"))
+    assert page.evaluate("window.hasPrinted")
+
+    rita.open("/admin/exports/exportjob/?status=OutcomeUnknown")
+    page.get_by_label(f"Select {job.id}").check()
+    page.get_by_role("button", name="Reconcile").last.click()
+    page.get_by_text("Paste the names").wait_for()
+    page.wait_for_load_state()
+    click_translated(page.locator("[data-tick-others]"))
+    expect(page.get_by_role("radio", name="Received", exact=True, checked=True)).to_have_count(2)
