@@ -26,6 +26,12 @@ CANNOT_SEND: Final = "Nothing can be sent to this partner at present."
 
 
 class CorrectView(AnswerPage):
+    """Changes a recorded outcome from delivered to failed, or from failed to delivered.
+
+    The gate is the permission `correct_exportjob` ("Reconciliation staff"), and then `find_obstacle()`. That refuses
+    whoever reconciled the export, unless the tenant allows self-approval. `correct_outcome()` checks this again.
+    """
+
     name = "correct"
     permission = "correct_exportjob"
     label = "Correct the record"

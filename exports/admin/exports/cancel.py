@@ -119,6 +119,15 @@ class RecallView(ExportPage, FormPage[ExportJob]):
 
 
 class CancelView(ExportAction):
+    """Records a request to cancel an export, or reports it as a mistake if its file has gone.
+
+    The gate is `NextSteps.may_cancel`, because it depends on the export:
+
+    - Any export can be cancelled with `cancel_exportjob` ("Export operators" and "Downloaders").
+    - A replacement can also be cancelled with `reconcile_exportjob` ("Reconciliation staff"), and by the user who
+      created it, such as one of the "Export replacement approvers".
+    """
+
     name = "cancel"
     label = "Cancel"
     permission = "view_exportjob"  # The rest depends on the export.

@@ -128,7 +128,15 @@ class AgreementView(ExportPage, FormPage[ExportJob]):
 
 
 class ReplaceView(ExportAction):
-    """Creates a replacement. If the export is itself a replacement, its original is replaced instead."""
+    """Creates a replacement. If the export is itself a replacement, its original is replaced instead.
+
+    The gate has two parts. `is_allowed()` opens the page with either of these permissions, and `accepts()` requires
+    the second if the file may have arrived:
+
+    - `replace_unsent_exportjob` ("Export operators" and "Export replacement approvers") replaces an export that is
+      proved unsent.
+    - `replace_exportjob` ("Export replacement approvers") also replaces one that may have arrived.
+    """
 
     name = "replace"
     label = "Replace"
