@@ -155,6 +155,19 @@ def test_preview_of_a_later_start_has_the_people_of_that_day(
     assert CreationRequest.objects.get().counted_rows == 2
 
 
+def test_preview_takes_its_day_from_the_time_zone_of_the_contract(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    day, day_in_tokyo = day_at(5), day_at(6)
+    shop = LetterShop(partner, local_worker, born_on(ann=day, bob=day_in_tokyo), time_zone="Asia/Tokyo", **TERMS)
+    user = shop.sign_in_as("Downloaders")
+    condition = enter_condition("birthday", "anniversary_within_days", "0")
+
+    preview = submit_form(user, f"{EXPORTS}start/", not_before=f"{day}T20:00", preview="yes", **condition)
+
+    assert preview.context["review"].rows == [["bob"]]
+
+
 def test_other_date_conditions_count_from_today(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     people = {"expired": {"birthday": str(day_at(-31))}, "valid": {"birthday": str(day_at(-30))}}
     shop = LetterShop(partner, local_worker, people, **TERMS)
