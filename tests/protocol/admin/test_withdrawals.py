@@ -1,6 +1,7 @@
 """A request to cancel that finds nothing left to stop withdraws the mailing, so no page suggests sending it."""
 
 from typing import Any
+from unittest.mock import patch
 from uuid import UUID, uuid4
 
 import pytest
@@ -16,6 +17,7 @@ from tests.support.console.banners import fetch_banner, give_answer
 from tests.support.console.pages import (
     EXPORTS,
     fields_of,
+    find_link,
     find_suggested,
     list_export_ids,
     run_bulk_actions,
@@ -78,6 +80,15 @@ def test_page_names_the_request_and_suggests_dismissing(
     assert "crm (API client) tried to cancel it at 03:00: “Campaign withdrawn”." in fetch_banner(operator, failure)
     submit_form(operator, find_suggested(operator.get(ATTENTION))["Dismiss"], reason="Withdrawn")
     assert list_export_ids(operator, ATTENTION) == []
+
+
+def test_page_names_the_latest_request(shop: LetterShop, operator: RoleClient, failure: ExportJob) -> None:
+    cancel_by_api(shop, failure.id)
+
+    submit_form(operator, export_url(failure.id, "cancel"), reason="Wrong people")
+
+    assert "“Wrong people”" in fetch_banner(operator, failure)
+    assert "“Campaign withdrawn”" not in fetch_banner(operator, failure)
 
 
 def test_form_that_was_opened_before_the_request_sends_nothing(
@@ -250,3 +261,33 @@ def test_correction_that_is_overtaken_opens_no_recall(shop: LetterShop) -> None:
 
     assert decisions.correct(job, Status.COMPLETED, evidence_count=0) is DecisionResult.NEW_EVIDENCE
     assert not Recall.objects.exists()
+
+
+def assert_only_names_the_withdrawal(operator: RoleClient, job: ExportJob) -> None:
+    page = operator.get(export_url(job.id))
+    assert reload(job).status == Status.COMPLETED
+    assert "This mailing was withdrawn." in text_of(page)
+    assert find_link(page, "It was a mistake") == export_url(job.id, "cancel")
+    assert "to delete" not in fetch_banner(operator, job)
+    assert list_export_ids(operator, ATTENTION) == []
+
+
+def test_replacement_that_is_reconciled_as_delivered_only_names_the_withdrawal(
+    shop: LetterShop, operator: RoleClient, failure: ExportJob
+) -> None:
+    replacement = ExportFactory.create(original=failure, publish_timed_out=True)
+    cancel_by_api(shop, failure.id)
+
+    record_answer(shop, replacement, "reconcile", "received")
+
+    assert_only_names_the_withdrawal(operator, replacement)
+
+
+def test_correction_that_opened_no_recall_only_names_the_withdrawal(shop: LetterShop, operator: RoleClient) -> None:
+    job = situations.denied(shop.destination)
+    cancel_by_api(shop, job.id)
+
+    with patch("reconciliation.actions.recall_if_withdrawn"):  # as after a crash between the two transactions
+        record_answer(shop, job, "correct", "received")
+
+    assert_only_names_the_withdrawal(operator, job)
