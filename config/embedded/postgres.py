@@ -26,6 +26,8 @@ ADMIN = "postgres"
 NON_DURABLE_OPTIONS = ("fsync=off", "synchronous_commit=off", "full_page_writes=off", "autovacuum=off")
 """PostgreSQL settings that trade durability for speed. An operating system crash may corrupt the data."""
 WAL_COMPRESSION = "wal_compression=lz4"
+PRELOAD = "shared_preload_libraries=plpgsql"
+"""Otherwise each session loads the library from disk, and fails once an update has replaced it with a newer one."""
 
 
 def find_postgres_programs() -> Path:
@@ -91,7 +93,7 @@ class Postgres:
         _remove_stale_pid_file(data)
 
         settings = []
-        for option in (*_choose_wal_compression(programs, data, account), *self._options):
+        for option in (PRELOAD, *_choose_wal_compression(programs, data, account), *self._options):
             settings += ["-c", option]
         self.port = self._directory.start_server(
             "postgres",

@@ -1,7 +1,7 @@
 """Restarts an embedded server of `make run` after a system update has replaced its program.
 
-The system restarts only its own servers. Ours would keep running the old version, and an old PostgreSQL cannot load
-the new version's libraries, so its new connections fail.
+The system restarts only its own servers. Ours would keep running the old version, without its security fixes, and an old
+PostgreSQL may be unable to load the new version's libraries.
 """
 
 import time

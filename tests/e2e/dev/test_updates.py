@@ -146,6 +146,12 @@ def test_postgres_is_restarted_once_on_its_port_when_the_update_has_settled(
     assert machine.reports[1:] == [f"Restarted postgres. Running {postgres.build}"]
 
 
+def test_new_session_needs_no_library_that_an_update_may_have_replaced(postgres: Postgres) -> None:
+    with psycopg.connect(postgres.url(), connect_timeout=10) as connection:
+        # A library's settings exist only once it is loaded.
+        assert connection.execute("SELECT FROM pg_settings WHERE name LIKE 'plpgsql.%'").fetchall()
+
+
 @pytest.mark.parametrize("ends", [True, False], ids=["backup ends", "backup hangs"])
 def test_restart_waits_for_a_daily_backup(machine: Machine, postgres: Postgres, *, ends: bool) -> None:
     first_start = read_start_time(postgres)
