@@ -65,7 +65,7 @@ class Broker:
         # A server that has no appendonlydir creates one from this file.
         write_private(self._root / "appendonly.aof", command)
         shutil.rmtree(self._root / "appendonlydir", ignore_errors=True)
-        sys.stderr.write("The broker did not start with its data, so it is started empty. No export is lost.\n")
+        sys.stderr.write("Emptied the broker, in case its data keeps it from starting. No export is lost.\n")
 
     def _find_last_mark(self) -> str | None:
         files = sorted(self._root.rglob("appendonly*.aof"), key=_get_load_order)

@@ -185,14 +185,22 @@ class StackDirectory:
         Raises:
             DevstackError: Every attempt failed.
         """
-        attempts = 2 * _MAX_START_ATTEMPTS if repair else _MAX_START_ATTEMPTS
-        for attempt in range(attempts):
-            if repair and attempt == _MAX_START_ATTEMPTS:
-                repair()
+        try:
+            port = self._start_on_any_port(name, command, ready, options)
+        except DevstackError:
+            if repair is None:
+                raise
+            repair()
+            port = self._start_on_any_port(name, command, ready, options)
+        self._servers[name] = _Server(partial(self._try_server, name, command(port), ready, options), repair)
+        return port
+
+    def _start_on_any_port(
+        self, name: str, command: Callable[[int], Sequence[str | Path]], ready: str, options: dict[str, Any]
+    ) -> int:
+        for attempt in range(_MAX_START_ATTEMPTS):
             port = self.choose_port(name, may_reuse=attempt == 0)
-            start = partial(self._try_server, name, command(port), ready, options)
-            self._servers[name] = _Server(start, repair)
-            process = start()
+            process = self._try_server(name, command(port), ready, options)
             if process.is_running():
                 return port
             time.sleep(1)

@@ -1,7 +1,7 @@
 """Restarts an embedded server of `make run` after a system update has replaced its program.
 
-The system restarts only its own servers. Ours would keep running the old version, without its security fixes, and an old
-PostgreSQL may be unable to load the new version's libraries.
+The system restarts only its own servers. Ours would keep running the old version, without its security fixes, and
+an old PostgreSQL may be unable to load the new version's libraries.
 """
 
 import time
@@ -68,7 +68,6 @@ class UpdateWatcher:
         self._report(f"{process.program} was replaced, so {name} is being restarted")
         self._directory.processes.stop([name], MAX_STOP_SECONDS)
         self._directory.restart_server(name)
-        self.build = build
         self._report(f"Restarted {name}. Running {build}")
 
     def _keep_running(self, program: Path) -> None:
