@@ -19,12 +19,16 @@ def pass_time(*destinations: Destination, **passed: float) -> None:
     """
     time = timedelta(**passed)
     polled = Destination.objects.filter(id__in=[destination.id for destination in destinations])
-    polled.update(polled_at=F("polled_at") - time)
+    polled.update(polled_at=F("polled_at") - time, responses_unread_since=F("responses_unread_since") - time)
     Hold.objects.update(created_at=F("created_at") - time, retry_at=F("retry_at") - time)
 
 
-def poll_for(destination: Destination, *, minutes: float) -> None:
-    """Run the polls that become due in that much simulated time."""
-    for _ in range(round(60 * minutes / STEP_SECONDS)):
-        pass_time(destination, seconds=STEP_SECONDS)
-        run_as("acknowledger", poll_due_destinations)
+def poll_once(destination: Destination) -> None:
+    """Let `STEP_SECONDS` pass, and run the poll if it is then due."""
+    pass_time(destination, seconds=STEP_SECONDS)
+    run_as("acknowledger", poll_due_destinations)
+
+
+def poll_for(destination: Destination, *, seconds: int) -> None:
+    for _ in range(seconds // STEP_SECONDS):
+        poll_once(destination)

@@ -46,26 +46,24 @@ def poll(transport: ServerTransport[Session], outage: Hold | None, now: datetime
     if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination.id).exists()):
         return []
 
-    try:
-        session = transport.open_session()
-    except PartnerUnavailableError as error:
-        logger.info("partner_poll_failed", extra={"destination_id": str(destination.id), "detail": str(error)})
-        is_response_awaited = bool(jobs) and contract.proof.response_hours is not None
-        if outage:
-            _record_connection_error(transport, outage, error, now)
-        elif is_response_awaited and error.is_access_refused:
-            _open_hold(transport, error)
+    is_response_awaited = bool(jobs) and contract.proof.response_hours is not None
+    session = _connect(transport, outage, now, awaited_since=since if is_response_awaited else None)
+    if session is None:
         return []
 
     unknown = [job for job in jobs if job.status == Status.OUTCOME_UNKNOWN]
     with closing(session):
         session.set_deadline(SESSION_DEADLINE_SECONDS)
-        is_held = outage is not None and not _try_to_end_outage(transport, session, outage)
-        # A server that takes no files may still have a rejection for us.
         awaited = list_awaited_responses(jobs, now)
-        collect_responses(session, awaited.pop(contract.connection.account, []))
-        if is_held:
-            return unknown  # The same fault may have hidden responses, so no deadline passes yet.
+        responses = awaited.pop(contract.connection.account, [])
+        if outage:
+            # A server that takes no files may still have a rejection for us. But its fault may hide files, so until
+            # it works, no deadline passes, and a file that is gone is no acknowledgment.
+            collect_responses(session, [response for response in responses if not response.file.disappears])
+            responses = [response for response in responses if response.file.disappears]
+            if not _try_to_end_outage(transport, session, outage):
+                return unknown
+        collect_responses(session, responses)
         if is_awaiting:
             row.update(responses_unread_since=now)
         release_waiting_exports(session, destination.id, contract)
@@ -78,32 +76,62 @@ def poll(transport: ServerTransport[Session], outage: Hold | None, now: datetime
     return unknown
 
 
+def _connect(
+    transport: ServerTransport[Session], outage: Hold | None, now: datetime, *, awaited_since: datetime | None
+) -> Session | None:
+    """Sign in to a partner's server. On failure, return None, after updating its hold or opening one if necessary.
+
+    Args:
+        awaited_since: When the responses were last read, or None if none is awaited.
+    """
+    destination = transport.destination
+    try:
+        return transport.open_session()
+    except PartnerUnavailableError as error:
+        logger.info("partner_poll_failed", extra={"destination_id": str(destination.id), "detail": str(error)})
+        if outage:
+            _update_hold(transport, outage, error)
+            plan_retry(outage, now, is_credential_rejected=error.is_credential_rejected)
+        elif awaited_since and (error.is_access_refused or _was_hold_cut_short(destination, awaited_since)):
+            _open_hold(transport, error)
+        return None
+
+
+def _was_hold_cut_short(destination: Destination, since: datetime) -> bool:
+    """Return whether a user or an approval has ended a hold that opened after the responses were last read.
+
+    A partner that has refused our password may block our address next. That must not look as if all were well again.
+    """
+    holds = Hold.objects.filter(destination=destination, cause=HoldCause.UNREACHABLE, created_at__gte=since)
+    return holds.exclude(ended_by=POLL).exists()
+
+
 def _open_hold(transport: ServerTransport[Session], error: PartnerUnavailableError) -> None:
     """Open the hold that an export would, so that someone is told and the next tries are spaced out."""
-    reason = transport.contract.connection.add_contact(str(error))
     hold_destination(
-        transport.destination.id, HoldCause.UNREACHABLE, reason, POLL, has_new_identity=error.has_new_identity
+        transport.destination.id,
+        HoldCause.UNREACHABLE,
+        transport.contract.connection.add_contact(str(error)),
+        POLL,
+        has_new_identity=error.has_new_identity,
+        is_outage=error.is_outage,
     )
 
 
-def _record_connection_error(
-    transport: ServerTransport[Session], outage: Hold, error: PartnerUnavailableError, now: datetime
-) -> None:
+def _update_hold(transport: ServerTransport[Session], outage: Hold, error: PartnerUnavailableError) -> None:
     Hold.objects.filter(id=outage.id, ended_at=None).update(
         reason=transport.contract.connection.add_contact(str(error)),
         has_new_identity=error.has_new_identity,
         is_outage=error.is_outage,
     )
-    plan_retry(outage, now, is_credential_rejected=error.is_credential_rejected)
 
 
 def _try_to_end_outage(transport: ServerTransport[Session], session: Session, outage: Hold) -> bool:
+    session.set_deadline(SESSION_DEADLINE_SECONDS)  # The responses may have taken most of the time.
     try:
         transport.check_uploads(session)
     except PartnerUnavailableError as error:
-        # The earlier reason, such as a refused password, may no longer be true.
-        reason = transport.contract.connection.add_contact(str(error))
-        Hold.objects.filter(id=outage.id, ended_at=None).update(reason=reason, has_new_identity=False)
+        _update_hold(transport, outage, error)
         return False
     end_outage(outage)
     return True

@@ -7,10 +7,11 @@ import uuid
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from exports.delivery.evidence import Found, Reply, StatResult
+from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
 from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.support.network import before_remote_wait
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
 from exports.transports.sftp.new_files import retry_refused, wait_until_visible
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.terms import Publishing, SftpTerms
@@ -90,19 +91,28 @@ def check_uploads(session: SftpSession, terms: SftpTerms) -> None:
     """
     name = terms.temporary_name.replace("{name}", f"reconnect-{uuid.uuid4()}")
     before = session.stat_many([name])[name]
-    if session.is_broken:
-        raise PartnerUnavailableError("The connection broke after we had signed in.")
-    if before.found is Found.HIDDEN:
+    _require_connection(session)
+    if before.found is Found.HIDDEN:  # Any other answer about this name says nothing about an export's.
         require_visibility(terms, [before], has_reusable_name=False)
     if terms.publishing is Publishing.DIRECT:
         return
     response = session.put(name, terms.temporary_folder, io.BytesIO(), 0)
     if response.reply is not Reply.ACCEPTED:
         logger.info("partner_refuses_files", extra={"detail": response.text})
+        _require_connection(session)
         session.remove(name, terms.temporary_folder)
-        raise PartnerUnavailableError(f"We can sign in, but the upload of a test file failed: {response.text}.")
+        raise explain_refused_upload(terms, response)
     stat = wait_until_visible(lambda: session.stat_many([name], terms.temporary_folder)[name])
     # A refused removal does not prevent deliveries.
     retry_refused(lambda: session.remove(name, terms.temporary_folder))
     if stat.found is Found.ABSENT:
         raise PartnerUnavailableError("We can sign in, but a test file was gone right after its upload.")
+
+
+def explain_refused_upload(terms: SftpTerms, refusal: ServerResponse) -> PartnerUnavailableError:
+    return PartnerUnavailableError(f"The folder {terms.upload_folder} is missing or not writable (“{refusal.text}”).")
+
+
+def _require_connection(session: SftpSession) -> None:
+    if session.is_broken:
+        raise ConnectError(ConnectFailure.NO_RESPONSE, "The connection broke after we had signed in.")

@@ -38,7 +38,7 @@ from exports.delivery.proof_rules import (
     apply_rules,
     is_unpublished,
 )
-from exports.errors import BuildStoppedError, PartnerUnavailableError
+from exports.errors import BuildStoppedError
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
 from exports.transports.base import DeliveryRecorder
@@ -51,7 +51,7 @@ from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.delivery_connection import SHUTDOWN_TIMEOUT_SECONDS, DeliveryConnection
 from exports.transports.sftp.final_names import NOT_OBSERVED, FinalNames
 from exports.transports.sftp.new_files import MAX_RETRIES, is_permanent
-from exports.transports.sftp.preflight import EarlierUpload, fence_uploads, require_visibility
+from exports.transports.sftp.preflight import EarlierUpload, explain_refused_upload, fence_uploads, require_visibility
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import CollectedOnCloseError, File, TemporaryFiles, list_local_files
 from exports.transports.sftp.terms import Publishing
@@ -213,9 +213,7 @@ class Publisher:
         if session.is_broken:
             return None
         if refusal is not None:
-            folder = self._terms.upload_folder
-            message = f"The folder {folder} is missing or not writable (“{refusal.text}”)."
-            raise PartnerUnavailableError(message)
+            raise explain_refused_upload(self._terms, refusal)
         self._hash_existing_file(session, observed)
         require_visibility(self._terms, observed.values(), has_reusable_name=self._log.case.terms.has_reusable_name)
         reason = self._log.find_obstacle(observed)

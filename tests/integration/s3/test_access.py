@@ -19,7 +19,7 @@ from exports.support.network import OutboundConnection
 from exports.transports.s3 import bucket, channel
 from exports.transports.s3.credentials import AccessKey
 from tests.support.factories import ContractFactory
-from tests.support.polls import pass_time, poll_for
+from tests.support.polls import pass_time, poll_for, poll_once
 from tests.support.recovery import recover
 from tests.support.roles import run_as
 from tests.support.s3.gateway import Call, Fault, GatewayResponse, make_error
@@ -291,14 +291,14 @@ def test_key_that_is_refused_while_a_response_is_awaited_holds_the_partner(
     partner.gateway.calls.clear()
     partner.gateway.default = lambda _call: make_error(status, code)
 
-    poll_for(partner.destination, minutes=3)
+    poll_for(partner.destination, seconds=155)
 
     assert Hold.objects.filter(cause=HoldCause.UNREACHABLE, ended_at=None).exists() is is_held
     assert len(partner.gateway.calls) == tries
 
     partner.gateway.default = lambda call: call.forward()
     pass_time(partner.destination, minutes=15)
-    poll_for(partner.destination, minutes=0.2)
+    poll_once(partner.destination)
 
     assert not Hold.objects.filter(ended_at=None).exists()
     assert FeedEvent.objects.filter(kind="export.RejectedByPartner").exists()

@@ -157,7 +157,7 @@ def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) 
     poll(destination)
     hold.refresh_from_db()
     assert hold.ended_at is None  # the folder is still gone
-    assert "the upload of a test file failed: No such file" in hold.reason
+    assert "The folder /in is missing or not writable" in hold.reason
 
     (partner.directory / "in").mkdir()
     pass_time(destination, seconds=16)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,7 @@ from config.dev.partner import PartnerAccount
 from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
 from exports.models import ExportJob, FeedEvent, Hold
+from exports.queries.responses import has_response
 from exports.support.credentials import Secret
 from tests.support.background import run_job
 from tests.support.console.pages import find_link, submit_form, text_of
@@ -21,7 +23,7 @@ from tests.support.constants import ALIASES, UNUSED_HOST_KEY
 from tests.support.contracts import approve, change_terms, propose
 from tests.support.factories import ContractFactory, DestinationFactory, DestinationSecretFactory, ExportFactory
 from tests.support.letter_shop import ANN_AND_BOB, LetterShop, run_queued_exports
-from tests.support.polls import pass_time, poll_for
+from tests.support.polls import pass_time, poll_for, poll_once
 from tests.support.queries import get_terms
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, FlakyFiles, PasswordServer, run_flaky_server
 from tests.support.worker import LocalWorker
@@ -40,6 +42,7 @@ class Server:
     password: str = PASSWORD
     is_down: bool = False
     is_full: bool = False
+    hangs_up_on_upload: bool = False
     failed_sign_ins: int = 0
 
 
@@ -63,9 +66,14 @@ def account(server: Server, partner: PartnerAccount, tmp_path: Path) -> Iterator
             server.failed_sign_ins += password != server.password
             return password == server.password
 
-    async def refuse_new_files(request: str, _files: FlakyFiles) -> None:
-        if server.is_full and request == "close":
-            server.is_full = False  # Only the poll's first file, which is its test upload.
+    def has_test_file() -> bool:
+        return any(tmp_path.glob("*reconnect*"))
+
+    async def refuse_new_files(request: str, files: FlakyFiles) -> None:
+        is_upload = request == "close" and has_test_file()
+        if is_upload and server.hangs_up_on_upload:
+            await files.drop()
+        if is_upload and server.is_full:
             raise asyncssh.SFTPFailure("Disk quota exceeded")
 
     with run_flaky_server(tmp_path, Behaviour(before=refuse_new_files), login=Login) as running:
@@ -105,9 +113,9 @@ def test_changed_password_is_reported_once_and_rarely_tried(
     run_job("exports.notify")
     mailoutbox.clear()
 
-    poll_for(shop.destination, minutes=0.4)
+    poll_for(shop.destination, seconds=25)
     assert server.failed_sign_ins == 2  # The first retry comes after ten seconds.
-    poll_for(shop.destination, minutes=9.6)
+    poll_for(shop.destination, seconds=575)
     assert server.failed_sign_ins == 5
 
     run_job("exports.notify")
@@ -121,7 +129,7 @@ def test_changed_password_is_reported_once_and_rarely_tried(
 
 
 def test_approved_password_ends_the_hold_at_once(shop: LetterShop, server: Server) -> None:
-    poll_for(shop.destination, minutes=1)
+    poll_for(shop.destination, seconds=70)
     shop.start_export()
     run_queued_exports(shop.worker)
     assert "contacts-2.csv" not in shop.read_files()
@@ -130,7 +138,7 @@ def test_approved_password_ends_the_hold_at_once(shop: LetterShop, server: Serve
     approve(propose(shop.destination, contract=change_terms(get_terms(shop.destination), credential_id=stored.id)))
     assert not is_held()
     run_queued_exports(shop.worker)
-    poll_for(shop.destination, minutes=1.1)
+    poll_for(shop.destination, seconds=70)
 
     assert shop.read_files()["contacts-2.csv"] == shop.read_files()["contacts-1.csv"]
     assert is_rejection_known()
@@ -138,23 +146,23 @@ def test_approved_password_ends_the_hold_at_once(shop: LetterShop, server: Serve
 
 
 def test_try_again_now_ends_the_long_wait(shop: LetterShop, server: Server) -> None:
-    poll_for(shop.destination, minutes=1.1)
+    poll_for(shop.destination, seconds=70)
     server.password = PASSWORD
-    poll_for(shop.destination, minutes=0.2)
+    poll_once(shop.destination)
     assert not is_rejection_known()
     administrator = shop.sign_in_as("Export administrators")
 
     submit_form(administrator, find_link(administrator.get(ATTENTION), "Try again now"), reason="They changed it back")
-    poll_for(shop.destination, minutes=0.2)
+    poll_once(shop.destination)
 
     assert is_rejection_known()
 
 
 def test_row_stays_when_the_refusal_turns_into_an_outage(shop: LetterShop, server: Server) -> None:
-    poll_for(shop.destination, minutes=0.2)
+    poll_once(shop.destination)
     server.is_down = True
 
-    poll_for(shop.destination, minutes=0.2)
+    poll_once(shop.destination)
 
     page = shop.sign_in_as("Export administrators").get(ATTENTION)
     assert f"{UNREAD} 127.0.0.1, port {shop.account.port}, closed the connection" in text_of(page)
@@ -162,9 +170,9 @@ def test_row_stays_when_the_refusal_turns_into_an_outage(shop: LetterShop, serve
 
 
 def test_waiting_export_shows_the_hold_instead(shop: LetterShop) -> None:
-    poll_for(shop.destination, minutes=0.2)
+    poll_once(shop.destination)
     job = shop.start_export()
-    ExportJob.objects.filter(id=job.id).update(created_at=job.created_at.replace(year=2025))
+    ExportJob.objects.filter(id=job.id).update(created_at=job.created_at - timedelta(minutes=1))
 
     page = text_of(shop.sign_in_as("Export operators").get(ATTENTION))
 
@@ -172,15 +180,59 @@ def test_waiting_export_shows_the_hold_instead(shop: LetterShop) -> None:
     assert UNREAD not in page
 
 
-def test_response_is_read_although_the_test_upload_fails(shop: LetterShop, server: Server) -> None:
-    poll_for(shop.destination, minutes=0.2)
+@pytest.mark.parametrize(
+    ("fault", "reason"), [("is_full", "Disk quota exceeded"), ("hangs_up_on_upload", "The connection broke")]
+)
+def test_response_is_read_although_the_test_upload_fails(
+    shop: LetterShop, server: Server, fault: str, reason: str
+) -> None:
+    poll_once(shop.destination)
+    server.password = PASSWORD
+    setattr(server, fault, True)
+
+    poll_once(shop.destination)
+
+    assert is_rejection_known()
+    assert reason in Hold.objects.get(ended_at=None).reason
+
+
+def test_missing_file_is_no_acknowledgment_until_the_server_works(
+    account: PartnerAccount, local_worker: LocalWorker, server: Server
+) -> None:
+    shop = deliver(account, local_worker, acknowledgment_name="{name}", acknowledged_by="disappears")
+    acknowledged = ExportJob.objects.filter(has_response())
+    server.password = "the new password"
+    poll_once(shop.destination)
+    (account.directory / "contacts-1.csv").unlink()  # It may only be on a disk that is not mounted.
     server.password = PASSWORD
     server.is_full = True
 
-    poll_for(shop.destination, minutes=0.2)
+    poll_once(shop.destination)
+    assert not acknowledged.exists()
 
-    assert is_rejection_known()
-    assert "test file failed: Disk quota exceeded" in Hold.objects.get(ended_at=None).reason
+    server.is_full = False
+    poll_for(shop.destination, seconds=25)
+    assert acknowledged.exists()
+
+
+def test_hold_that_is_ended_during_an_outage_opens_again_until_a_poll_succeeds(
+    shop: LetterShop, server: Server
+) -> None:
+    (shop.account.directory / "contacts-1.csv.rej").unlink()
+    poll_once(shop.destination)
+    server.is_down = True
+    server.password = PASSWORD
+    administrator = shop.sign_in_as("Export administrators")
+
+    submit_form(administrator, find_link(administrator.get(ATTENTION), "Try again now"), reason="They changed it back")
+    poll_for(shop.destination, seconds=70)
+    assert UNREAD in text_of(administrator.get(ATTENTION))
+
+    server.is_down = False
+    poll_for(shop.destination, seconds=50)
+    server.is_down = True
+    poll_for(shop.destination, seconds=70)
+    assert not is_held()
 
 
 def test_changed_host_key_is_offered_for_review(account: PartnerAccount, local_worker: LocalWorker) -> None:
@@ -188,7 +240,7 @@ def test_changed_host_key_is_offered_for_review(account: PartnerAccount, local_w
     terms = get_terms(shop.destination).flat_terms | {"host_keys": (UNUSED_HOST_KEY,)}
     ContractFactory.create(destination=shop.destination, terms=terms, active=True)
 
-    poll_for(shop.destination, minutes=0.2)
+    poll_once(shop.destination)
 
     page = shop.sign_in_as("Export administrators").get(ATTENTION)
     assert UNREAD in text_of(page)
@@ -198,7 +250,7 @@ def test_changed_host_key_is_offered_for_review(account: PartnerAccount, local_w
 def test_outage_opens_no_hold(shop: LetterShop, server: Server) -> None:
     server.is_down = True
 
-    poll_for(shop.destination, minutes=1.1)
+    poll_for(shop.destination, seconds=70)
 
     assert not is_held()
 
@@ -212,11 +264,11 @@ def test_refusal_opens_no_hold_if_no_response_is_awaited(
     destination = DestinationFactory.create(approved=True, contract__account=account, terms=terms)
     job = ExportFactory.create(destination=destination, **{state: True})
     (account.directory / f"{job.expected_file_name}.rej").touch()
-    poll_for(destination, minutes=0.2)
+    poll_once(destination)
     server.password = "the new password"
 
     pass_time(destination, days=1)
-    poll_for(destination, minutes=0.2)
+    poll_once(destination)
 
     assert server.failed_sign_ins == 1
     assert not is_held()
