@@ -95,7 +95,7 @@
 
     /* That the HTML has a table is not enough, because an email may use one for its layout or its signature. */
     function areTableCells(texts, html) {
-        // Keep only the tables' bare tags. Any style would violate the Content Security Policy.
+        // <td style=…> becomes <td>, and other tags go, because a style would violate the Content Security Policy.
         const tables = html.replace(/<(\/?(?:table|tr|td|th)\b)?[^>]*>/gi, (_tag, name) => name ? `<${name}>` : "");
         const cells = new DOMParser().parseFromString(tables, "text/html").querySelectorAll("td, th");
         const contents = new Set([...cells].map((cell) => withoutSpaces(cell.textContent)));
@@ -114,10 +114,11 @@
         const cellsWithCommas = cells.filter((cell) => cell.includes(","));
         // No name begins or ends with a comma, so such cells are the lines of a list.
         const isList = cellsWithCommas.some((cell) => cell.startsWith(",") || cell.endsWith(","));
-        const keepsCommas = !isList && areTableCells(cellsWithCommas, event.clipboardData.getData("text/html"));
-        let values = (keepsCommas ? cells : split(text, VALUE)).map(quoteIfNeeded).join(", ");
+        const html = event.clipboardData.getData("text/html");
+        const splitsAtCommas = cellsWithCommas.length > 0 && (isList || !areTableCells(cellsWithCommas, html));
+        let values = (splitsAtCommas ? split(text, VALUE) : cells).map(quoteIfNeeded).join(", ");
         // No rule can tell "Halle, Saale", or a "Bad Homburg" that was wrapped, from two values.
-        if (!keepsCommas && BARE_BREAK.test(text)) doubtfulPastes.push(values);
+        if (splitsAtCommas && BARE_BREAK.test(text)) doubtfulPastes.push(values);
 
         const before = input.value.slice(0, input.selectionStart).trim();
         const after = input.value.slice(input.selectionEnd).trim();
