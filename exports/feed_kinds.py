@@ -210,7 +210,7 @@ class FeedKind(StrEnum):
         "Scheduled export missed",
         "{detail} The run did not start within the maximum delay. If a file is needed, an operator can start one.",
     )
-    SKIPPED = ("schedule.Skipped", PROBLEM, "Scheduled export skipped", "{detail} The previous export was unfinished.")
+    SKIPPED = ("schedule.Skipped", PROBLEM, "Scheduled export skipped", "{detail} An earlier export was unfinished.")
     SWITCHED_OFF = (
         "webhook.SwitchedOff",
         PROBLEM,

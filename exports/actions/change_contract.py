@@ -16,7 +16,7 @@ from django.db.models import F
 from exports.access import find_possible_aliases
 from exports.actions.change_destination import lock_unarchived
 from exports.actions.proposed_schedules import apply_proposed, find_taken_names, list_changes_on_approval, read_proposed
-from exports.actions.schedule_checks import find_overlap
+from exports.actions.schedule_checks import find_clashing_exports, find_overlap
 from exports.background.backlogs import Backlog
 from exports.choices import Approval, BaselineChoice, HoldCause
 from exports.conf import get_settings
@@ -162,6 +162,8 @@ class ApprovalResult(Enum):
     """A proposed schedule has the name of one that a proposal cannot replace."""
     SCHEDULES_OVERLAP = auto()
     """A proposed schedule would send the same file as another, in the same minute."""
+    EXPORTS_CLASH = auto()
+    """The unfinished exports of a schedule could repeat or overwrite each other under this version."""
 
 
 def decide_contract(
@@ -321,6 +323,8 @@ def _find_conflict(version: DestinationContract, *, has_access: bool) -> Approva
         return ApprovalResult.SCHEDULE_NAME_TAKEN
     if find_overlap(version.destination, list_changes_on_approval(version)):
         return ApprovalResult.SCHEDULES_OVERLAP
+    if find_clashing_exports(version.destination, read_contract(version.id)):
+        return ApprovalResult.EXPORTS_CLASH
     return None
 
 

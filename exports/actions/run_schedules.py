@@ -2,23 +2,17 @@
 
 import logging
 from datetime import datetime, timedelta
-from typing import cast
-from uuid import UUID
-from zoneinfo import ZoneInfo
 
 from django.db.models import F
 
 from exports.actions.create_export import get_cancellation_window
 from exports.background.backlogs import Backlog
 from exports.background.cron import run_due
-from exports.contracts.versions import read_contract
-from exports.files.conditions import have_other_anniversaries
-from exports.files.selections import list_valid_conditions
 from exports.models import ExportJob, RunOutcome, Schedule, ScheduleRun
 from exports.queries.empty_days import is_empty_day
-from exports.queries.mailings import Mailing, load_mailing
 from exports.queries.rewinds import find_open_rewind
-from exports.states import UNFINISHED, derive_delivery_key
+from exports.queries.unfinished_runs import is_run_blocked
+from exports.states import derive_delivery_key
 
 logger = logging.getLogger(__name__)
 
@@ -73,33 +67,6 @@ def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None
     if is_late:
         return RunOutcome.MISSED
     return RunOutcome.STARTED
-
-
-def is_run_blocked(schedule: Schedule, due_at: datetime) -> bool:
-    """Return whether the schedule has an unfinished export, other than those for the anniversaries of other days.
-
-    Those keep their day, so they cannot make up for a run that is skipped. A delta does not keep its day.
-    """
-    unfinished = ExportJob.objects.filter(created_by=schedule.actor, status__in=UNFINISHED)
-    job_ids = list(unfinished.values_list("id", flat=True))
-    if not job_ids:
-        return False
-
-    contract = read_contract(schedule.destination.active_contract_id)
-    if contract is None or not Mailing(schedule.destination, schedule.selection, {}).counts_anniversaries:
-        return True
-    if contract.proof.overwrites:
-        return True  # Files that had waited together would overwrite each other unread.
-
-    zone = ZoneInfo(contract.time_zone)
-    day = due_at.astimezone(zone).date()
-    entries = [*contract.filters, *list_valid_conditions(schedule.selection)]
-    for earlier in schedule.runs.filter(job_id__in=job_ids).order_by("-due_at"):
-        # An export keeps its selection when its schedule is edited.
-        its_entries = [*contract.filters, *list_valid_conditions(load_mailing(cast("UUID", earlier.job_id)).selection)]
-        if not have_other_anniversaries(entries, day, its_entries, earlier.due_at.astimezone(zone).date()):
-            return True
-    return False
 
 
 def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome) -> None:

@@ -6,7 +6,7 @@ The schedule's form, partner files and their approval share these checks.
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from functools import cache, partial
-from itertools import islice, takewhile
+from itertools import combinations, islice, takewhile
 from typing import Final, NamedTuple
 from zoneinfo import ZoneInfo
 
@@ -22,6 +22,7 @@ from exports.files.list_conditions import load_lists
 from exports.files.selections import find_contract_conflict
 from exports.models import Destination, ExportJob, RunOutcome, Schedule
 from exports.queries.mailings import Mailing
+from exports.queries.unfinished_runs import are_independent, list_unfinished_runs
 from exports.states import Status
 from exports.support.dates import format_zoned
 
@@ -124,6 +125,31 @@ def find_overlap(destination: Destination, changes: Sequence[ScheduleChange]) ->
     return None
 
 
+class ClashingExports(NamedTuple):
+    """A schedule with several unfinished exports, which a new contract would make repeat or overwrite each other."""
+
+    schedule: Schedule
+    export_count: int
+
+    def describe(self) -> str:
+        return (
+            f"The {_name(self.schedule)} has {self.export_count:,} unfinished exports, each for its own day. "
+            "Under this version, they could send the same contacts, or overwrite each other. "
+            "Wait until they have been sent, or have all but one cancelled."
+        )
+
+
+def find_clashing_exports(destination: Destination, proposed: Contract | None) -> ClashingExports | None:
+    """Compare each schedule's unfinished exports, because they are built under the contract that is active then."""
+    active = read_contract(destination.active_contract_id)
+    for schedule in destination.schedules.all():
+        runs = list(list_unfinished_runs(schedule))
+        for run, other in combinations(runs, 2):
+            if are_independent(active, run, other) and not are_independent(proposed, run, other):
+                return ClashingExports(schedule, len(runs))
+    return None
+
+
 def have_same_people(destination: Destination, first: Schedule, second: Schedule) -> bool:
     return Mailing(destination, first.selection, {}).people_key == Mailing(destination, second.selection, {}).people_key
 
@@ -154,9 +180,8 @@ def find_early_run(old: Schedule, new: Schedule) -> EarlyRun | None:
     """Return the next run of `new` if it is earlier than that of `old`, unless `old` has never run."""
     if new.next_run_at is None:
         return None
-    last_run_at = old.runs.filter(outcome__in=(RunOutcome.STARTED, RunOutcome.NOBODY)).aggregate(last=Max("due_at"))[
-        "last"
-    ]
+    runs = old.runs.filter(outcome__in=(RunOutcome.STARTED, RunOutcome.NOBODY))
+    last_run_at = runs.aggregate(last=Max("due_at"))["last"]
     if last_run_at is None:
         return None
 

@@ -198,7 +198,7 @@ class ContactQuery:
 
         The contacts table has the alias `contact`. The statement has no ORDER BY clause.
         """
-        passes = self._passes_predicates()
+        passes = self._join_predicates()
         if self.rule:
             return _WINNERS.format(expressions=expressions, judged=self.judge(passes, is_eligible=True))
         return sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {}").format(expressions, self._is_live(), passes)
@@ -248,7 +248,7 @@ class ContactQuery:
     def exists(self) -> bool:
         """Return whether anyone is selected. "One row per" cannot change that, so the search ends at the first."""
         select = sql.SQL("SELECT EXISTS (SELECT FROM contacts contact WHERE {} AND {})")
-        ((found,),) = execute(select.format(self._is_live(), self._passes_predicates()).as_string(), prepare=False)
+        ((found,),) = execute(select.format(self._is_live(), self._join_predicates()).as_string(), prepare=False)
         return bool(found)
 
     def describe_empty_columns(self) -> str:
@@ -375,7 +375,7 @@ class ContactQuery:
         zone = self.contract.time_zone
         return compose_entry(entry, self.fields, zone, anniversary_day=day, or_invalid=or_invalid, lists=self.lists)
 
-    def _passes_predicates(self) -> sql.Composed:
+    def _join_predicates(self) -> sql.Composed:
         return sql.SQL(" AND ").join(step.predicate for step in self.steps if step.predicate)
 
     def _is_live(self) -> sql.Composed:

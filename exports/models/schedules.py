@@ -118,7 +118,7 @@ class Schedule(Recurring):
 class RunOutcome(models.TextChoices):
     STARTED = "Started", "Started"
     MISSED = "Missed", "Missed: not started within the maximum delay"
-    SKIPPED = "Skipped", "Skipped: the previous export was unfinished"
+    SKIPPED = "Skipped", "Skipped: an earlier export was unfinished"
     DISABLED = "Disabled", "Skipped: exports to the partner were disabled"
     NOBODY = "Nobody", "No file: nobody had an anniversary"
     DROPPED = "Dropped", "Settled in the review after a restore or failover"

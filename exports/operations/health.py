@@ -20,7 +20,7 @@ from django.utils import timezone
 from exports.access import TenantScope
 from exports.actions.bulk_action import BULK_ACTIONS
 from exports.actions.change_contract import CONNECTION_TESTS
-from exports.actions.run_schedules import SCHEDULES, is_run_blocked
+from exports.actions.run_schedules import SCHEDULES
 from exports.background.broker import is_broker_ready
 from exports.background.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, ComponentStatus, read_heartbeats
 from exports.choices import HoldCause
@@ -57,6 +57,7 @@ from exports.queries.attention import (
 from exports.queries.backups import find_overdue_backup
 from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
+from exports.queries.unfinished_runs import is_run_blocked
 from exports.queue.problems import find_export_problems
 from exports.queue.sources import find_long_waits
 from exports.states import Status
@@ -331,7 +332,7 @@ def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
     for schedule in _list_overdue(enabled, SCHEDULES.due_at, or_failed=~Q(problem="")):
         stall = Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due)
         if schedule.waits and is_run_blocked(schedule, schedule.due):
-            stall = replace(stall, cause=Cause.BUSY, reason="It waits until its previous export has ended.")
+            stall = replace(stall, cause=Cause.BUSY, reason="It waits until an earlier export has ended.")
         late.append(_blame(stall, schedule.problem))
     yield from _blame_rewind(late)
 

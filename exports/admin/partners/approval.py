@@ -36,7 +36,13 @@ from exports.actions.proposed_schedules import (
     list_portable,
     read_proposed,
 )
-from exports.actions.schedule_checks import EarlyRun, find_overlap, list_early_runs, list_exports_left_waiting
+from exports.actions.schedule_checks import (
+    EarlyRun,
+    find_clashing_exports,
+    find_overlap,
+    list_early_runs,
+    list_exports_left_waiting,
+)
 from exports.admin.base import navigation
 from exports.admin.base.access import audit_preview, may, require_permission
 from exports.admin.base.buttons import Button, Style, SubmitButton
@@ -88,6 +94,7 @@ _REFUSALS: Final = {
         "would send. Decline this version, and apply the file without that schedule. Nothing was changed."
     ),
     ApprovalResult.SCHEDULES_OVERLAP: "Two schedules would send the same file at once. Nothing was changed.",
+    ApprovalResult.EXPORTS_CLASH: "Waiting exports could repeat or overwrite each other. Nothing was changed.",
     ApprovalResult.BASELINE_NOT_CHOSEN: "Confirm what happens to the partner's list. Nothing was changed.",
 }
 _BASELINE_LABELS: Final = {
@@ -230,7 +237,7 @@ class VersionView(PartnerFormPage):
 
     @cached_property
     def overlap(self) -> str:
-        """How this version overlaps another partner's contract, or its schedules each other, or an empty string."""
+        """How this version overlaps another partner's contract, or its schedules or exports each other, if it does."""
         contract = read_contract(self.record.id)
         if contract is None or not (self.is_proposed and self.is_ready):
             return ""
@@ -239,6 +246,8 @@ class VersionView(PartnerFormPage):
             return overlap.describe(self.destination.tenant_id)
         if schedules := find_overlap(self.destination, self.schedule_changes):
             return f"{schedules.describe()} Do that in the partner file, and apply it again."
+        if clash := find_clashing_exports(self.destination, contract):
+            return clash.describe()
         return ""
 
     def get_breadcrumbs(self) -> Breadcrumbs:

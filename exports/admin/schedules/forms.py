@@ -85,7 +85,7 @@ class ScheduleForm(TimesForm, SelectionForm):
         help_text="After an outage, the latest missed run still starts within this time.",
     )
     waits = forms.TypedChoiceField(
-        label="If the previous export is unfinished",
+        label="If an earlier export is unfinished",
         choices=[(False, "Skip the run"), (True, "Wait, up to the maximum delay")],
         coerce=lambda value: value == "True",
         help_text=(

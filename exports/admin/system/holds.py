@@ -415,7 +415,9 @@ class EndView(FormPage[Hold]):
         else:
             effects = [self._describe_waiting_exports()]
         if hold.cause == HoldCause.UNREACHABLE:
-            effects.append("We connect again as soon as there is a file to send or a response to look for.")
+            effects.append(
+                "We connect again to send a file or to look for a response. If that fails, a new hold opens."
+            )
         if self._holds_exports_to_reject():
             effects.append(
                 "An export is rejected instead if its partner is still disabled or its organization inactive."
@@ -442,10 +444,9 @@ class EndView(FormPage[Hold]):
         elif hold.tenant:
             query["tenant"] = hold.tenant.slug
         url = reverse("admin:exports_exportjob_changelist", query=query)
-        text = '<a href="{}">{} exports are waiting</a>. They start within seconds, unless they have {}.'
-        if count == 1:
-            text = '<a href="{}">{} export is waiting</a>. It starts within seconds, unless it has {}.'
-        return format_html(text, url, format_count(count, MAX_COUNTED), "a later start time or another hold")
+        waiting = "1 export is waiting" if count == 1 else f"{format_count(count, MAX_COUNTED)} exports are waiting"
+        text = '<a href="{}">{}</a>. An export starts within seconds, unless it has a later start time or another hold.'
+        return format_html(text, url, waiting)
 
     def _holds_exports_to_reject(self) -> bool:
         is_disabled = Q(destination__is_enabled=False) | Q(tenant__is_active=False)

@@ -1,7 +1,6 @@
 """A daily schedule of birthdays sends each person once, and needs nobody after an empty day or a weekend's outage."""
 
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, date, datetime, timedelta
 from functools import partial
 from typing import Any
@@ -9,7 +8,6 @@ from unittest.mock import patch
 from uuid import uuid4
 
 import pytest
-from django.db import connections, transaction
 from django.db.models import Value
 from django.utils import timezone
 
@@ -18,6 +16,7 @@ from exports.access import TenantScope
 from exports.actions import run_schedules
 from exports.choices import FieldType, HoldCause
 from exports.contacts.store import save_contacts
+from exports.files.source import ContactQuery
 from exports.models import ExportJob, FeedEvent, Hold, RunOutcome, Schedule
 from exports.operations import health
 from exports.queries import empty_days
@@ -29,9 +28,11 @@ from tests.support.anniversaries import ON_THE_DAY, TERMS, add_schedule, born_on
 from tests.support.audit import find_violations
 from tests.support.console.pages import find_link, list_export_ids, submit_form, text_of
 from tests.support.constants import ALIASES
+from tests.support.contracts import change_terms, propose
 from tests.support.factories import ContactFieldFactory, HoldFactory, ImportFactory, ListFactory, SyncFactory
 from tests.support.letter_shop import LetterShop
 from tests.support.lists import not_on
+from tests.support.queries import get_terms
 from tests.support.recovery import recover
 from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
@@ -148,35 +149,59 @@ def test_files_with_one_name_wait_for_collection_in_turn(make_shop: MakeShop) ->
 def test_unfinished_export_blocks_a_run_that_could_repeat_or_overwrite_it(
     make_shop: MakeShop, terms: dict[str, Any]
 ) -> None:
-    shop = make_shop(born_on(ann=SATURDAY, bob=SUNDAY, cy=timezone.now().date()), **terms)
+    day = timezone.now().date() if "only_changes" in terms else SATURDAY  # A delta counts from today.
+    shop = make_shop(born_on(ann=day), **terms)
     add_daily(shop)
 
     assert run_on(SATURDAY, SUNDAY) == [STARTED, SKIPPED]
-    (rows,) = receive(shop).values()
-    assert len(rows) == len(set(rows)) > 0
+    [[row]] = receive(shop).values()
+    assert "ann" in row
 
 
 @pytest.mark.parametrize(
-    ("before", "after", "outcome"),
+    ("before", "after", "files"),
     [
-        ([FOR_A_WEEK], [ON_THE_DAY], SKIPPED),
-        ([], [ON_THE_DAY], SKIPPED),
-        ([ON_THE_DAY], [], SKIPPED),
-        ([ON_THE_DAY], [{"field": "birthday", "operator": "anniversary_this_month"}], SKIPPED),
-        ([ON_THE_DAY], [FOR_A_WEEK], STARTED),
+        ([FOR_A_WEEK], [ON_THE_DAY], [["ann", "bob"]]),
+        ([], [ON_THE_DAY], [["ann", "bob"]]),
+        ([ON_THE_DAY], [], [["ann"]]),
+        ([ON_THE_DAY], [{"field": "birthday", "operator": "anniversary_this_month"}], [["ann"]]),
+        ([ON_THE_DAY], [FOR_A_WEEK], [["ann"], ["bob"]]),
     ],
 )
 def test_edited_schedule_sends_nobody_twice(
-    make_shop: MakeShop, before: list[dict[str, Any]], after: list[dict[str, Any]], outcome: RunOutcome
+    make_shop: MakeShop, before: list[dict[str, Any]], after: list[dict[str, Any]], files: list[list[str]]
 ) -> None:
     shop = make_shop(born_on(ann=SATURDAY, bob=SUNDAY))
     add_daily(shop, *before)
     run_on(SATURDAY)
     Schedule.objects.update(selection=select(shop, *after))
 
-    assert run_on(SUNDAY) == [STARTED, outcome]
-    sent = [name for rows in receive(shop).values() for name in rows]
-    assert len(sent) == len(set(sent))
+    run_on(SUNDAY)
+
+    assert sorted(receive(shop).values()) == files
+
+
+@pytest.mark.parametrize(
+    ("changes", "is_refused"),
+    [({"filters": [FOR_A_WEEK]}, True), ({"filters": []}, True), (OVERWRITES, True), ({"max_running": 1}, False)],
+    ids=["more days", "no anniversary", "overwritten name", "another term"],
+)
+def test_contract_under_which_waiting_exports_would_clash_is_not_approved(
+    make_shop: MakeShop, changes: dict[str, Any], *, is_refused: bool
+) -> None:
+    shop = make_shop(born_on(ann=SATURDAY, bob=SUNDAY), filters=[ON_THE_DAY])
+    add_daily(shop)
+    run_on(SATURDAY, SUNDAY)
+    version = propose(shop.destination, contract=change_terms(get_terms(shop.destination), **changes))
+    approver = shop.sign_in_as("Export administrators")
+    url = f"/admin/exports/destinationcontract/{version.id}/change/"
+
+    assert ("has 2 unfinished exports" in text_of(approver.get(url))) is is_refused
+    assert (submit_form(approver, url, do="approve", reason="Agreed").status_code == 409) is is_refused
+
+    assert receive(shop) == {name_file(SATURDAY): ["ann"], name_file(SUNDAY): ["bob"]}
+    if is_refused:
+        assert submit_form(approver, url, do="approve", reason="Agreed").status_code == 302
 
 
 def test_export_for_next_month_blocks_that_months_run_after_an_edit(make_shop: MakeShop) -> None:
@@ -213,7 +238,7 @@ def test_older_export_blocks_although_the_latest_has_ended_and_health_says_so(
     stalls = run_as("api", health.find_stalls, TenantScope(None), outages=[])
 
     (late,) = [stall for stall in stalls if stall.work is health.Work.SCHEDULES]
-    assert (late.reason == "It waits until its previous export has ended.") is is_blocked
+    assert (late.reason == "It waits until an earlier export has ended.") is is_blocked
     assert run_on(MONDAY) == [STARTED] * (2 if is_blocked else 3)
 
 
@@ -346,15 +371,16 @@ def test_another_anniversary_does_not_hide_wiped_birthdays(
 
 def test_slow_check_costs_no_run(make_shop: MakeShop, monkeypatch: pytest.MonkeyPatch) -> None:
     add_daily(make_shop(born_on(bob=SUNDAY)), ON_THE_DAY)
+    exists = ContactQuery.exists
+
+    def exists_slowly(query: ContactQuery) -> bool:
+        execute("SELECT pg_sleep(1)", prepare=False)
+        return exists(query)
+
+    monkeypatch.setattr(ContactQuery, "exists", exists_slowly)
     monkeypatch.setattr(empty_days, "MAX_QUERY_SECONDS", 0.05)
 
-    with transaction.atomic(using="default"):
-        execute("LOCK TABLE contacts", prepare=False)
-        with ThreadPoolExecutor(1) as thread:
-            outcomes = thread.submit(run_on, SATURDAY).result(30)
-            thread.submit(connections.close_all).result(30)
-
-    assert outcomes == [STARTED]
+    assert run_on(SATURDAY) == [STARTED]
 
 
 def test_month_with_empty_days_and_an_outage_sends_each_person_once(make_shop: MakeShop) -> None:

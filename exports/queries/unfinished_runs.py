@@ -1,0 +1,55 @@
+"""Decides whether several exports of one schedule may be unfinished at once.
+
+Usually they may not: the earlier one is built from current data, so it would repeat the later one. But an export keeps
+the day of its anniversaries, so it cannot make up for a run of another day.
+"""
+
+from collections.abc import Iterator
+from datetime import datetime
+from typing import NamedTuple
+from zoneinfo import ZoneInfo
+
+from exports.contacts.conditions import FilterEntry
+from exports.contracts.contract import Contract
+from exports.contracts.versions import read_contract
+from exports.files.conditions import have_other_anniversaries
+from exports.files.selections import list_valid_conditions
+from exports.models import ExportJob, Schedule
+from exports.queries.mailings import load_mailing
+from exports.states import UNFINISHED
+
+
+class Run(NamedTuple):
+    """What decides who is in a scheduled run's file, besides the contract."""
+
+    due_at: datetime
+    conditions: tuple[FilterEntry, ...]
+
+
+def list_unfinished_runs(schedule: Schedule) -> Iterator[Run]:
+    """Yield the runs whose exports are unfinished, newest first. Each keeps the selection that it started with."""
+    unfinished = ExportJob.objects.filter(created_by=schedule.actor, status__in=UNFINISHED).order_by("-created_at")
+    for job_id in unfinished.values_list("id", flat=True):
+        if recorded := schedule.runs.filter(job_id=job_id).order_by("-due_at").first():
+            yield Run(recorded.due_at, list_valid_conditions(load_mailing(job_id).selection))
+
+
+def are_independent(contract: Contract | None, run: Run, other: Run) -> bool:
+    """Return whether two runs have nobody in common, and the partner would get both files if they left together."""
+    # A delta counts from the day of its build, not from that of its run.
+    if contract is None or contract.only_changes or contract.proof.overwrites:
+        return False
+    zone = ZoneInfo(contract.time_zone)
+    return have_other_anniversaries(
+        [*contract.filters, *run.conditions],
+        run.due_at.astimezone(zone).date(),
+        [*contract.filters, *other.conditions],
+        other.due_at.astimezone(zone).date(),
+    )
+
+
+def is_run_blocked(schedule: Schedule, due_at: datetime) -> bool:
+    """Return whether a run must be skipped, or wait, because of an unfinished export of its schedule."""
+    run = Run(due_at, list_valid_conditions(schedule.selection))
+    contract = read_contract(schedule.destination.active_contract_id)
+    return not all(are_independent(contract, run, earlier) for earlier in list_unfinished_runs(schedule))
