@@ -3,11 +3,13 @@
 The schedule's form, partner files and their approval share these checks.
 """
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from functools import cache, partial
 from itertools import combinations, islice, takewhile
 from typing import Final, NamedTuple
+from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from django.db.models import Max
@@ -135,7 +137,7 @@ class ClashingExports(NamedTuple):
         return (
             f"The {_name(self.schedule)} has {self.export_count:,} unfinished exports, each for its own day. "
             "Under this version, they could send the same contacts, or overwrite each other. "
-            "Wait until they have been sent, or have all but one cancelled."
+            "It can be approved once they have been sent, or all but one have been cancelled."
         )
 
 
@@ -211,30 +213,38 @@ def list_early_runs(changes: Sequence[ScheduleChange]) -> list[EarlyRun]:
     return early_runs
 
 
-class WaitingExport(NamedTuple):
-    """An export that a schedule has started, and that can still be cancelled."""
+class WaitingExports(NamedTuple):
+    """The exports that a schedule has started, and that can still be cancelled. There is at least one."""
 
     schedule: Schedule
-    job: ExportJob
+    job_ids: list[UUID]
 
     def describe(self) -> str:
+        if len(self.job_ids) == 1:
+            return (
+                f"An export of the {_name(self.schedule)} is still waiting to be sent. "
+                "It keeps the selection that it started with. Disabling the schedule does not cancel it."
+            )
         return (
-            f"An export of the {_name(self.schedule)} is still waiting to be sent. "
-            "It keeps the selection that it started with. Disabling the schedule does not cancel it."
+            f"{len(self.job_ids):,} exports of the {_name(self.schedule)} are still waiting to be sent. "
+            "Each keeps the selection that it started with. Disabling the schedule does not cancel them."
         )
 
 
-def list_waiting_exports(schedules: Sequence[Schedule]) -> list[WaitingExport]:
+def list_waiting_exports(schedules: Sequence[Schedule]) -> list[WaitingExports]:
     by_actor = {schedule.actor: schedule for schedule in schedules}
     jobs = ExportJob.objects.filter(
         destination_id__in={schedule.destination_id for schedule in schedules},
         status__in=(Status.QUEUED, Status.RUNNING),
         created_by__in=by_actor,
     )
-    return [WaitingExport(by_actor[job.created_by], job) for job in jobs.order_by("created_at")]
+    ids_by_actor = defaultdict(list)
+    for job_id, actor in jobs.order_by("created_at").values_list("id", "created_by"):
+        ids_by_actor[actor].append(job_id)
+    return [WaitingExports(by_actor[actor], job_ids) for actor, job_ids in ids_by_actor.items()]
 
 
-def list_exports_left_waiting(changes: Sequence[ScheduleChange]) -> list[WaitingExport]:
+def list_exports_left_waiting(changes: Sequence[ScheduleChange]) -> list[WaitingExports]:
     """Return the waiting exports of the schedules that a proposal changes or disables."""
     return list_waiting_exports([change.old for change in changes if change.old])
 

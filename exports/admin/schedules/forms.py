@@ -89,8 +89,8 @@ class ScheduleForm(TimesForm, SelectionForm):
         choices=[(False, "Skip the run"), (True, "Wait, up to the maximum delay")],
         coerce=lambda value: value == "True",
         help_text=(
-            "A run for the anniversaries of other days starts anyway. "
-            "That does not apply if the partner's files are overwritten, or have only changes."
+            "Birthdays and other anniversaries still get one export for each run, "
+            "unless their days overlap, or the partner's files are overwritten or have only changes."
         ),
     )
     is_on = forms.BooleanField(label="Enabled", required=False, initial=True)

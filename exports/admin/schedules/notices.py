@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from exports.access import TenantScope
 from exports.actions.proposed_schedules import ScheduleChange
-from exports.actions.schedule_checks import WaitingExport, list_rejected, list_rejected_on_approval
+from exports.actions.schedule_checks import WaitingExports, list_rejected, list_rejected_on_approval
 from exports.admin.base.access import may
 from exports.admin.base.colleagues import advise
 from exports.admin.base.views import AttentionItem, Notice
@@ -56,11 +56,17 @@ def warn_of_rejections(destination: Destination, contract: Contract, changes: Se
     ]
 
 
-def offer_cancellation(request: HttpRequest, waiting: WaitingExport) -> Notice:
-    """Link to the export's cancellation, or say whom to ask: the role that edits schedules cannot cancel."""
-    job = waiting.job
-    advice = advise(request, job.tenant_id, "cancel_exportjob", "cancel it if it should not be sent")
-    links = [("Open the export", reverse("admin:exports_exportjob_change", args=[job.id]))]
+def offer_cancellation(request: HttpRequest, waiting: WaitingExports) -> Notice:
+    """Link to the exports' cancellation, or say whom to ask: the role that edits schedules cannot cancel."""
+    tenant_id = waiting.schedule.destination.tenant_id
+    if len(waiting.job_ids) > 1:
+        advice = advise(request, tenant_id, "cancel_exportjob", "cancel those that should not be sent")
+        query = {"created_by": waiting.schedule.actor, "status": "in_progress"}
+        link = ("Open the exports", reverse("admin:exports_exportjob_changelist", query=query))
+        return Notice("amber", waiting.describe(), (advice,), (link,))
+
+    advice = advise(request, tenant_id, "cancel_exportjob", "cancel it if it should not be sent")
+    links = [("Open the export", reverse("admin:exports_exportjob_change", args=waiting.job_ids))]
     if may(request, "cancel_exportjob"):
-        links.insert(0, ("Cancel the export", reverse("admin:exports_exportjob_cancel", args=[job.id])))
+        links.insert(0, ("Cancel the export", reverse("admin:exports_exportjob_cancel", args=waiting.job_ids)))
     return Notice("amber", waiting.describe(), (advice,), tuple(links))

@@ -444,9 +444,11 @@ class EndView(FormPage[Hold]):
         elif hold.tenant:
             query["tenant"] = hold.tenant.slug
         url = reverse("admin:exports_exportjob_changelist", query=query)
-        waiting = "1 export is waiting" if count == 1 else f"{format_count(count, MAX_COUNTED)} exports are waiting"
-        text = '<a href="{}">{}</a>. An export starts within seconds, unless it has a later start time or another hold.'
-        return format_html(text, url, waiting)
+        if count == 1:
+            link = format_html('<a href="{}">1 export is waiting</a>', url)
+            return format_html("{}. It starts within seconds, unless it has a later start time or another hold.", link)
+        link = format_html('<a href="{}">{} exports are waiting</a>', url, format_count(count, MAX_COUNTED))
+        return format_html("{}. They start within seconds, unless they have a later start time or another hold.", link)
 
     def _holds_exports_to_reject(self) -> bool:
         is_disabled = Q(destination__is_enabled=False) | Q(tenant__is_active=False)

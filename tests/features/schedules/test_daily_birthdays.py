@@ -122,6 +122,20 @@ def test_resume_counts_and_links_the_waiting_exports(make_shop: MakeShop, scope:
     assert set(listed) == {str(run.job_id) for run in Schedule.objects.get().runs.all()}
 
 
+def test_schedules_page_has_one_notice_for_all_waiting_exports(make_shop: MakeShop) -> None:
+    shop = make_shop(born_on(ann=SATURDAY, bob=SUNDAY))
+    schedule = add_daily(shop, ON_THE_DAY)
+    run_on(SATURDAY, SUNDAY)
+    shop.start_export()
+    administrator = shop.sign_in_as("Export administrators")
+
+    page = administrator.get(f"/admin/exports/schedule/{schedule.id}/change/")
+
+    assert text_of(page).count("still waiting to be sent") == 1
+    listed = list_export_ids(administrator, find_link(page, "Open the exports"))
+    assert set(listed) == {str(schedule.export_id(at_six(day))) for day in (SATURDAY, SUNDAY)}
+
+
 def test_files_with_one_name_wait_for_collection_in_turn(make_shop: MakeShop) -> None:
     shop = make_shop(born_on(ann=SATURDAY, bob=SUNDAY), filters=[ON_THE_DAY], file_name="c.csv")
     add_daily(shop)
