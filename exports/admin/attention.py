@@ -119,7 +119,7 @@ def _list_unread_responses(request: HttpRequest, scope: TenantScope) -> Iterator
     for hold in find_holds_on_responses(scope):
         if hold.destination_id in listed:
             continue
-        summary = f"They may have acknowledged or rejected a file without our knowing. {hold.reason}"
+        summary = f"We may not see whether they have accepted or rejected a file. {hold.reason}"
         partner_link = "Open partner", reverse("admin:exports_destination_change", args=[hold.destination_id])
         action, url = find_remedy_link(request, hold, hold.destination_id) or partner_link
         yield AttentionItem("amber", label_hold(hold), str(hold.destination), summary, hold.created_at, action, url)

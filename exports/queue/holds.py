@@ -47,9 +47,9 @@ MAX_RETRY_DELAY: Final = timedelta(seconds=45)
 
 The delay is short so that waiting exports are delivered within a minute after the server is back online.
 """
-MIN_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=2)
-MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
-"""The longest delay after a refused credential. Many servers lock an account or block an address after a few tries."""
+MIN_REFUSAL_RETRY_DELAY: Final = timedelta(minutes=2)
+MAX_REFUSAL_RETRY_DELAY: Final = timedelta(minutes=15)
+"""The longest delay after access was refused. Many servers lock an account or block an address after a few tries."""
 HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0}
 """Maps a hold's cause to the number of seconds after which the hold expires.
 
@@ -131,10 +131,10 @@ def hold_destination(
     )
 
 
-def plan_retry(outage: Hold, now: datetime, *, is_credential_rejected: bool = False) -> None:
+def plan_retry(outage: Hold, now: datetime, *, is_access_refused: bool = False) -> None:
     failing_for = now - outage.created_at
-    if is_credential_rejected:
-        delay = get_retry_delay(failing_for, MIN_AUTHENTICATION_RETRY_DELAY, MAX_AUTHENTICATION_RETRY_DELAY)
+    if is_access_refused:
+        delay = get_retry_delay(failing_for, MIN_REFUSAL_RETRY_DELAY, MAX_REFUSAL_RETRY_DELAY)
     else:
         delay = get_retry_delay(failing_for / 4, MIN_RETRY_DELAY, MAX_RETRY_DELAY)
     Hold.objects.filter(id=outage.id).update(retry_at=ClockTimestamp() + delay)

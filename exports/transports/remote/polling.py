@@ -91,7 +91,7 @@ def _connect(
         logger.info("partner_poll_failed", extra={"destination_id": str(destination.id), "detail": str(error)})
         if outage:
             _update_hold(transport, outage, error)
-            plan_retry(outage, now, is_credential_rejected=error.is_credential_rejected)
+            plan_retry(outage, now, is_access_refused=error.is_access_refused)
         elif awaited_since and (error.is_access_refused or _was_hold_cut_short(destination, awaited_since)):
             _open_hold(transport, error)
         return None

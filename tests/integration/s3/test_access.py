@@ -273,17 +273,17 @@ def test_connection_test_names_the_missing_permission(
 
 @pytest.mark.parametrize("s3_server", ["moto"], indirect=True)
 @pytest.mark.parametrize(
-    ("status", "code", "is_held", "tries"),
+    ("status", "code", "is_held"),
     [
-        (403, "InvalidAccessKeyId", True, 3),
-        (403, "SignatureDoesNotMatch", True, 3),
-        (401, "Unauthorized", True, 3),
-        (403, "AccessDenied", True, 7),
-        (503, "SlowDown", False, 3),
+        (403, "InvalidAccessKeyId", True),
+        (403, "SignatureDoesNotMatch", True),
+        (401, "Unauthorized", True),
+        (403, "AccessDenied", True),
+        (503, "SlowDown", False),
     ],
 )
 def test_key_that_is_refused_while_a_response_is_awaited_holds_the_partner(
-    make_bucket_partner: MakePartner, status: int, code: str, tries: int, *, is_held: bool
+    make_bucket_partner: MakePartner, status: int, code: str, *, is_held: bool
 ) -> None:
     partner = make_bucket_partner(has_gateway=True, rejection_name="{name}.rej")
     job = partner.run()
@@ -294,7 +294,7 @@ def test_key_that_is_refused_while_a_response_is_awaited_holds_the_partner(
     poll_for(partner.destination, seconds=155)
 
     assert Hold.objects.filter(cause=HoldCause.UNREACHABLE, ended_at=None).exists() is is_held
-    assert len(partner.gateway.calls) == tries
+    assert len(partner.gateway.calls) == 3
 
     partner.gateway.default = lambda call: call.forward()
     pass_time(partner.destination, minutes=15)

@@ -32,7 +32,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 REJECTS = {"rejection_name": "{name}.rej"}
 ATTENTION = "/admin/attention/"
-UNREAD = "They may have acknowledged or rejected a file without our knowing."
+UNREAD = "We may not see whether they have accepted or rejected a file."
 
 
 @dataclass
