@@ -144,7 +144,9 @@ class ClashingExports(NamedTuple):
 def find_clashing_exports(destination: Destination, proposed: Contract | None) -> ClashingExports | None:
     """Compare each schedule's unfinished exports, because they are built under the contract that is active then."""
     active = read_contract(destination.active_contract_id)
-    for schedule in destination.schedules.all():
+    for schedule, job_ids in list_waiting_exports(list(destination.schedules.all())):
+        if len(job_ids) == 1:
+            continue
         runs = list(list_unfinished_runs(schedule))
         for run, other in combinations(runs, 2):
             if are_independent(active, run, other) and not are_independent(proposed, run, other):
