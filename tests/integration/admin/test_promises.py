@@ -246,7 +246,7 @@ def test_resuming_keeps_a_later_start_time(
     shown = read_and_submit(administrator, end_url(HoldCause.PAUSED))
 
     assert series.run(job).status == Status.QUEUED
-    assert "unless they have a later start time" in shown
+    assert "unless it has a later start time" in shown
     assert "rejected" not in shown
 
 

@@ -110,7 +110,8 @@ def test_failed_sftp_login_does_not_count_as_an_attempt(
         assert not poll(job)  # Authentication still fails.
 
         withdrawn.rename(keys)
-        assert poll(job)
+        assert not poll(job)  # The next try is two minutes after the last.
+        assert poll(job, after_seconds=90)
         local_worker.run(job)
 
         assert reload(job).status == Status.COMPLETED
