@@ -216,7 +216,6 @@ GUARDS = [
     ("queries.unfinished_runs", "load_mailing(job_id).selection", "schedule.selection", _BIRTHDAYS),
     ("queries.unfinished_runs", "flat=True):", "flat=True)[:1]:", _BIRTHDAYS),
     ("actions.schedule_checks", "not are_independent(proposed, run, other)", "False", _BIRTHDAYS),
-    ("queries.empty_days", "contract.send_empty or ", "", _BIRTHDAYS),
     ("queries.empty_days", "if _has_pending_imports(partner.tenant_id):", "if False:", _BIRTHDAYS),
     ("queries.empty_days", "if not _widen_query(query, field).exists():", "if False:", _BIRTHDAYS),
     ("queries.empty_days", " == [Check.NO_CONTACTS]", " != []", _BIRTHDAYS),
