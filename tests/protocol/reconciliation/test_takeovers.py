@@ -56,6 +56,16 @@ def test_canceling_a_requeued_export_records_the_number_of_attempts(
     assert get_event_kinds(job) == ["Claimed", "RequeuedByRecovery"]
 
 
+def test_requeue_restarts_the_time_until_the_next_sweep(destination: Destination) -> None:
+    job = ExportFactory.create(destination=destination, running=True)
+    claimed = ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.CLAIMED)
+    expire_lease(job)
+
+    recover()
+
+    assert job.woken_at < claimed.recorded_at < reload(job).woken_at
+
+
 def test_worker_cannot_authorize_delivery_if_recovery_requeues_the_export(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
