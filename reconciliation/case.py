@@ -158,7 +158,7 @@ class AttemptCase:
             events = [event for event in events if event.recorded_at > other.created_at]
         statement = find_current_statement([self.history.evidence[event.id] for event in events])
         if statement and statement.lacks_control_files and not are_control_files_missing(self.delivery):
-            return None  # They have been delivered since, so the answer is out of date.
+            return None  # We have tried to deliver them since, so the answer is out of date.
         if statement and not statement.received and self.is_probable_sender:
             return None  # It is older than the refusal, so they are asked again.
         return statement

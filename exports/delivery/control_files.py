@@ -8,8 +8,16 @@ from typing import assert_never
 
 from exports.contracts.connection import ProofTerms
 from exports.contracts.delivery import ControlContent
-from exports.delivery.evidence import Binding, LaterCheck, PartnerStatement, Published
-from exports.delivery.facts import Case, ExpectedFile, find_acknowledgments
+from exports.delivery.evidence import (
+    AboutToPublish,
+    Binding,
+    LaterCheck,
+    PartnerStatement,
+    Published,
+    PublishedFile,
+    Reply,
+)
+from exports.delivery.facts import Case, ExpectedFile, find_acknowledgments, is_same_file
 from exports.delivery.proof_rules import Conclusion, evaluate_file
 from exports.delivery.statements import find_differences
 
@@ -38,6 +46,11 @@ def list_files(terms: ProofTerms, data: ExpectedFile) -> tuple[ExpectedFile, ...
     return tuple(files)
 
 
+def is_in_place(result: PublishedFile, control_file: ExpectedFile) -> bool:
+    """Return whether the server has accepted a control file, or shows all of it, so that the next one may follow."""
+    return result.response.reply is Reply.ACCEPTED or is_same_file(result.after, control_file, size_identifies=True)
+
+
 def are_control_files_in_doubt(case: Case | None) -> bool:
     """Return whether only the partner can tell that a delivery's control files have arrived.
 
@@ -46,8 +59,12 @@ def are_control_files_in_doubt(case: Case | None) -> bool:
     """
     if case is None or any(response.accepted for response in find_acknowledgments(case, Binding.ATTEMPT)):
         return False
+    return not are_control_files_proved(case)
+
+
+def are_control_files_proved(case: Case) -> bool:
     _data_file, *control_files = case.files
-    return any(evaluate_file(case, file).conclusion is not Conclusion.COMPLETED for file in control_files)
+    return all(evaluate_file(case, file).conclusion is Conclusion.COMPLETED for file in control_files)
 
 
 def are_control_files_missing(case: Case | None) -> bool:
@@ -56,13 +73,13 @@ def are_control_files_missing(case: Case | None) -> bool:
     The report is ignored in any of these cases:
 
     - It describes another file than ours. A control file would tell the partner to load that one.
-    - The control files were checked or published after the report.
-    - The delivery can no longer publish files, because a later export has fenced it.
+    - We have since checked the control files, or tried to deliver them. Even a try without a result may have succeeded.
+    - A later export has taken the delivery's place. Our control file would repeat its own, or vouch for its data.
     """
-    if case is None or case.is_fenced:
+    if case is None or case.is_superseded:
         return False
     for record in reversed(case.evidence):
-        if isinstance(record, Published | LaterCheck):
+        if isinstance(record, AboutToPublish | Published | LaterCheck):
             return False
         if isinstance(record, PartnerStatement):
             return record.lacks_control_files and not find_differences(record, case.files[0])

@@ -150,6 +150,8 @@ class AboutToPublish(EvidenceRecord):
     """An evidence record stating that the attempt has verified its uploads and is about to publish the files."""
 
     kind: Literal["about_to_publish"] = "about_to_publish"
+    try_id: UUID | None = None
+    """New for each try, and repeated in its results. None for a download, and in records of releases up to 2.5."""
     files: tuple[FileToPublish, ...]
     directly: bool = False
     for_download: bool = False
@@ -170,6 +172,8 @@ class Published(EvidenceRecord):
     """
 
     kind: Literal["published"] = "published"
+    try_id: UUID | None = None
+    """That of the try's `AboutToPublish` record."""
     files: tuple[PublishedFile, ...]
     seconds: float = 0.0
     collected_as: str | None = None

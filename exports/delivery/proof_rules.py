@@ -34,6 +34,7 @@ from exports.delivery.facts import (
     read_facts,
 )
 from exports.delivery.statements import find_current_statement, find_differences
+from exports.delivery.tries import may_omit_a_try
 from exports.states import Status
 
 
@@ -257,6 +258,8 @@ def evaluate_files(case: Case) -> Verdict:
     verdict = STORED if case.is_stored else evaluate_file(case, case.files[0])
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
         # These rules rely on what the attempt did not record.
+        if may_omit_a_try(case.evidence):
+            return UNPROVEN
         return _INCOMPLETE if case.is_incomplete else _explain_not_delivered(case, verdict)
     if not (missing := find_missing_files(case)):
         return verdict

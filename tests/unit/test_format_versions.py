@@ -23,6 +23,7 @@ PINNED_DIGESTS: Final = {
     ("selection", 3): "0cfcb0707875d2db",
     ("delivery evidence", 4): "99043fdab62baaac",
     ("delivery evidence", 5): "070a9e7c9c9f01ef",
+    ("delivery evidence", 6): "505420ae5e85699f",
     ("import", 3): "5d8b980ef24d99ef",
 }
 

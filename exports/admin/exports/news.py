@@ -11,10 +11,11 @@ from django.utils.html import format_html
 from exports.admin.base.formats import moment_tag
 from exports.admin.exports.partner_message import name_holder
 from exports.delivery import evidence
+from exports.delivery.control_files import are_control_files_proved
 from exports.delivery.statements import describe_differences
 from exports.models import ExportAttemptEvent
 from exports.queries import evidence_text
-from exports.queries.delivery_case import read_expected_file
+from exports.queries.delivery_case import load_case, read_expected_file
 from exports.queries.evidence_text import EvidenceSide, format_actor, quote, shorten_name
 from exports.queries.history import History
 from exports.states import Status
@@ -101,7 +102,7 @@ def describe_news(record: evidence.Evidence, history: History) -> News | None:
             return News("A restore or failover interrupted the sending, so later records may be missing")
         case evidence.Published(files=(data, *_others)) if data.response.reply is evidence.Reply.ACCEPTED:
             return News(f"Their server accepted {shorten_name(data.final, history.job)}")
-        case evidence.Published(files=(data, *_others)):
+        case evidence.Published(files=(data, *_others)) if data.final not in history.control_file_names:
             return _describe_sighting(data.after, history)
         case evidence.LaterCheck(files=files) if history.job.expected_file_name in files:
             return _describe_sighting(files[str(history.job.expected_file_name)], history)
@@ -151,15 +152,12 @@ def _mention_earlier_yes(answer: evidence.Evidence, history: History) -> str:
 
 
 def _has_control_file_followed(report: evidence.PartnerStatement, history: History) -> bool:
-    """Return whether the latest try since `report` has delivered every control file that it set out to."""
-    newest_first = reversed(history.attempt_evidence)
-    for later in takewhile(lambda record: record != report, newest_first):
-        if isinstance(later, evidence.Published):
-            return all(
-                file.response.reply is evidence.Reply.ACCEPTED or file.after.found is evidence.Found.PRESENT
-                for file in later.files
-            )
-    return False
+    """Return whether we have tried since `report` to deliver the control files, and all of them are now proved."""
+    later_records = takewhile(lambda record: record != report, reversed(history.attempt_evidence))
+    if not any(isinstance(record, evidence.Published) for record in later_records):
+        return False
+    case = load_case(history.job)
+    return case is not None and are_control_files_proved(case)
 
 
 def _describe_sighting(seen: evidence.StatResult, history: History) -> News | None:

@@ -22,13 +22,14 @@ from exports.delivery.evidence import (
     Acknowledged,
     Binding,
     Found,
-    Published,
     PublishedFile,
     Reply,
     StatResult,
     encode,
 )
-from exports.delivery.facts import Case
+from exports.delivery.facts import Case, is_same_file
+from exports.delivery.proof_rules import Conclusion, evaluate_file
+from exports.delivery.tries import list_tries
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contracts, read_expected_file
 from exports.queries.responses import COLLECTOR, find_awaiting_response, has_response
@@ -113,11 +114,21 @@ def _list_awaited(job: ExportJob, terms: RemoteTerms, case: Case, now: datetime)
 
 
 def _was_published(case: Case, name: str) -> bool:
-    files: list[PublishedFile] = []
-    for record in case.evidence:
-        if isinstance(record, Published):
-            files += [file for file in record.files if file.final == name]
-    return any(file.response.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
+    """Return whether the server accepted our file `name`, or showed all of it. A partial file gets collected too."""
+    expected = next((file for file in case.files if file.name == name), None)
+    if expected is None:
+        return False
+    is_proved = evaluate_file(case, expected).conclusion is Conclusion.COMPLETED
+
+    def shows_whole_file(result: PublishedFile) -> bool:
+        if is_proved:
+            return result.after.found is Found.PRESENT
+        # A refused write can leave a gap in a file of the right size.
+        is_unanswered = result.response.reply is Reply.NO_RESPONSE
+        return is_unanswered and is_same_file(result.after, expected, size_identifies=True)
+
+    results = [result for file_try in list_tries(case.evidence) if file_try.name == name for result in file_try.results]
+    return any(result.response.reply is Reply.ACCEPTED or shows_whole_file(result) for result in results)
 
 
 def _append(session: RemoteSession, awaited: AwaitedResponse, stat: StatResult) -> None:

@@ -2,10 +2,11 @@
 
 from collections.abc import Sequence
 from contextlib import closing
-from functools import partial
 
 from exports.delivery.control_files import are_control_files_missing
-from exports.delivery.evidence import Evidence, Found, LaterCheck, Published, encode
+from exports.delivery.evidence import Evidence, Found, LaterCheck, encode
+from exports.delivery.facts import Case
+from exports.delivery.tries import list_tries
 from exports.errors import PartnerUnavailableError
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import find_standing_cancellations, load_case
@@ -24,10 +25,7 @@ def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], 
             if job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case):
                 if find_standing_cancellations(job).exists():
                     continue  # A check would outdate the partner's report, which counts again if they may use the file.
-                record_intent = partial(_record_intent, job, observed_by=observed_by)
-                published = tuple(transport.publish_missing_files(session, case, job.get_attempt_id(), record_intent))
-                if published:
-                    _append(job, Published(files=published), observed_by)
+                _repair(transport, session, job, case, observed_by)
 
             failpoint("recover.stat.before")
             files = {file.name: session.inspect(file.name) for file in case.files}
@@ -38,16 +36,34 @@ def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], 
             _append(job, LaterCheck(files=files), observed_by)
 
 
-def _record_intent(job: ExportJob, record: Evidence, observed_by: str) -> bool:
-    """Record the intent to publish a file, and return whether publishing is still allowed.
+def _repair(
+    transport: ServerTransport[Session], session: Session, job: ExportJob, case: Case, observed_by: str
+) -> None:
+    """Publish the control files that the partner has reported as missing in `case`."""
+    known = list(case.evidence)
 
-    The record is saved first. The function then checks that no later export has fenced this attempt, and that nobody
-    has cancelled it. An export that starts fencing after this check will find the record and can remove the temporary
-    file.
+    def store(record: Evidence) -> None:
+        _append(job, record, observed_by)
+        known.append(record)
+
+    def record_intent(record: Evidence) -> bool:
+        # The record comes first. Whoever starts fencing after the check finds it, and can remove the temporary file.
+        store(record)
+        return _may_still_publish(job, known)
+
+    for record in transport.publish_missing_files(session, case, job.get_attempt_id(), record_intent):
+        store(record)
+
+
+def _may_still_publish(job: ExportJob, known: Sequence[Evidence]) -> bool:
+    """Return False if the attempt has been superseded or cancelled, or if a try has a record that is not `known`.
+
+    Another process has then published a file, or is about to, so the partner's report is out of date.
     """
-    _append(job, record, observed_by)
     case = load_case(job)
-    return case is not None and not case.is_fenced and not find_standing_cancellations(job).exists()
+    if case is None or case.is_superseded or find_standing_cancellations(job).exists():
+        return False
+    return list_tries(case.evidence) == list_tries(known)
 
 
 def _append(job: ExportJob, record: Evidence, observed_by: str) -> None:

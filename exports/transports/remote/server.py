@@ -9,7 +9,7 @@ from uuid import UUID
 from exports.contracts.connection import ConnectionTerms
 from exports.contracts.contract import Contract
 from exports.contracts.versions import load_versions, read_contract
-from exports.delivery.evidence import Evidence, PublishedFile
+from exports.delivery.evidence import Evidence
 from exports.delivery.facts import Case
 from exports.support.credentials import Credential
 from exports.transports.base import AttemptContext, Transport
@@ -55,8 +55,9 @@ class ServerTransport(Transport, Generic[Session]):
     @abstractmethod
     def publish_missing_files(
         self, session: Session, case: Case, attempt_id: UUID, record: Callable[[Evidence], bool]
-    ) -> Iterator[PublishedFile]:
-        """Publish the control files that the partner lacks.
+    ) -> Iterator[Evidence]:
+        """Publish the control files that the partner lacks, and yield the evidence of each try for the caller to store.
 
-        `record` stores evidence, and returns whether the attempt may still publish. Each file needs its intent first.
+        Stop at the first file that fails, because a control file may promise that the ones before it are there.
+        `record` stores evidence, and returns whether the attempt may still publish. Each try needs its intent first.
         """

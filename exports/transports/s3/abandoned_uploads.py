@@ -12,7 +12,8 @@ from django.db.models import Exists, OuterRef, Q
 
 from exports.contracts.contract import Contract
 from exports.contracts.versions import read_contract
-from exports.delivery.evidence import AboutToPublish, Evidence, Published, Reply, Upload, UploadStarted, decode
+from exports.delivery.evidence import Evidence, Reply, Upload, UploadStarted, decode
+from exports.delivery.tries import list_tries
 from exports.errors import PartnerUnavailableError
 from exports.models import Destination, ExportAttemptEvent
 from exports.models.base import EvidenceJSON
@@ -64,14 +65,7 @@ def _fence(attempt: AttemptContext, earlier: EarlierAttempt, open_bucket: OpenBu
 
 def _may_be_completing(evidence: tuple[Evidence, ...]) -> bool:
     """Return whether an attempt may have sent a Complete for which it recorded no response."""
-    requests = 0
-    replies: list[Reply] = []
-    for record in evidence:
-        if isinstance(record, AboutToPublish):
-            requests += 1
-        elif isinstance(record, Published):
-            replies += [file.response.reply for file in record.files]
-    return len(replies) < requests or Reply.NO_RESPONSE in replies
+    return any(file_try.reply is Reply.NO_RESPONSE for file_try in list_tries(evidence))
 
 
 def clean_up(destination: Destination, open_bucket: OpenBucket) -> None:

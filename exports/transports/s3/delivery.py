@@ -12,6 +12,7 @@ from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
 from typing import BinaryIO, Final, TypeVar
+from uuid import UUID, uuid4
 
 from exports.choices import HoldCause
 from exports.delivery.control_files import render_control_file
@@ -186,12 +187,13 @@ class S3Transfer:
         self._retry("write", self._send_parts)
         failpoint("delivery.after_close")
         for upload in self._uploads:
-            response = self._retry("publish", partial(self._publish, upload))
+            try_id = uuid4()  # `_publish` is repeated only until it has stored an intent.
+            response = self._retry("publish", partial(self._publish, upload, try_id))
             failpoint("delivery.after_publish")
             after = self._observe(upload, response)
             result = PublishedFile(final=upload.expected.name, response=response, after=after)
             self._is_publishing = False
-            record = Published(files=(result,))
+            record = Published(try_id=try_id, files=(result,))
             self._log.add_without_storing(record)
             is_proved = evaluate_file(self._log.case, upload.expected).conclusion is Conclusion.COMPLETED
             if not is_proved and response.code in (HTTPStatus.FORBIDDEN, HTTPStatus.NOT_IMPLEMENTED):
@@ -218,7 +220,7 @@ class S3Transfer:
                 raise
             raise DeliveryAbortedError(NotPublishedReason.UPLOAD_ABORTED, "Someone else aborted the upload.") from None
 
-    def _publish(self, upload: OpenUpload) -> ServerResponse:
+    def _publish(self, upload: OpenUpload, try_id: UUID) -> ServerResponse:
         name = upload.expected.name
         session = S3Session(self._bucket)
         is_data = upload is self._uploads[0]
@@ -234,7 +236,7 @@ class S3Transfer:
             responses = {}
 
         planned = FileToPublish(temporary="", final=name, before=observed[name])
-        intent = AboutToPublish(files=(planned,), existing_responses=responses)
+        intent = AboutToPublish(try_id=try_id, files=(planned,), existing_responses=responses)
         overwrites = self._log.case.may_overwrite and observed[name].found is Found.PRESENT
         return upload.complete(partial(self._record_intent, intent, sends_contacts=is_data), overwrites=overwrites)
 

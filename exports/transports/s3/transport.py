@@ -5,22 +5,22 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from http import HTTPStatus
 from typing import Final
-from uuid import UUID
+from uuid import UUID, uuid4
 
 from exports.conf import get_settings
 from exports.contracts.connection import ConnectionTerms
 from exports.contracts.contract import Contract
-from exports.delivery.control_files import render_control_file
+from exports.delivery.control_files import is_in_place, render_control_file
 from exports.delivery.evidence import (
     AboutToPublish,
     Evidence,
     FileToPublish,
     Found,
+    Published,
     PublishedFile,
-    Reply,
     UploadStarted,
 )
-from exports.delivery.facts import Case
+from exports.delivery.facts import Case, is_same_file
 from exports.delivery.proof_rules import find_missing_files
 from exports.errors import PartnerUnavailableError
 from exports.files.spool import ExportFile
@@ -91,18 +91,20 @@ class S3Transport(RemoteTransport[S3Session]):
         case: Case,
         attempt_id: UUID,  # noqa: ARG002
         record: Callable[[Evidence], bool],
-    ) -> Iterator[PublishedFile]:
+    ) -> Iterator[Evidence]:
         def announce(intent: AboutToPublish) -> None:
             if not record(intent):
-                raise NotSentError("A later export or a cancellation has stopped the control file.")
+                raise NotSentError("A later export, another try or a cancellation has stopped the control file.")
 
         missing = find_missing_files(case)
         for file, control in zip(case.files[1:], self._terms.control_files, strict=True):
             if file not in missing:
                 continue
             before = session.find(file.name)
-            if before.found is Found.PRESENT:
+            if is_same_file(before, file, size_identifies=True):
                 continue
+            if before.found is Found.PRESENT:
+                return
 
             started = session.bucket.create_upload(self._terms.get_key(file.name), file.sha256)
             record(UploadStarted(uploads=(started,)))
@@ -110,12 +112,13 @@ class S3Transport(RemoteTransport[S3Session]):
             upload = OpenUpload(session.bucket, started, file, partial(io.BytesIO, content))
             upload.send_parts()
 
-            intent = AboutToPublish(files=(FileToPublish(temporary="", final=file.name, before=before),))
+            planned = FileToPublish(temporary="", final=file.name, before=before)
+            intent = AboutToPublish(try_id=uuid4(), files=(planned,))
             response = upload.complete(partial(announce, intent))
-            after = session.inspect(file.name)
-            yield PublishedFile(final=file.name, response=response, after=after)
-            if response.reply is not Reply.ACCEPTED and after.sha256 != file.sha256:
-                return  # A control file may promise that the ones before it are there.
+            result = PublishedFile(final=file.name, response=response, after=session.inspect(file.name))
+            yield Published(try_id=intent.try_id, files=(result,))
+            if not is_in_place(result, file):
+                return
 
     def scan(self, predicted: Sequence[str]) -> ScanResult:
         if self._terms.is_write_only:

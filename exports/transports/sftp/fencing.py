@@ -2,10 +2,12 @@
 
 from collections.abc import Iterator
 from contextlib import closing
+from functools import partial
 
 from exports.delivery.evidence import FileToPublish
+from exports.delivery.tries import list_pending_files
 from exports.transports.base import AttemptContext
-from exports.transports.remote.fencing import EarlierAttempt, find_earlier_attempts
+from exports.transports.remote.fencing import EarlierAttempt, find_earlier_attempts, record_fence
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.preflight import EarlierFile, EarlierUpload, UnremovableUpload
@@ -22,6 +24,10 @@ def begin_fencing(attempt: AttemptContext) -> list[EarlierUpload]:
 
 def _fence_earlier_attempt(attempt: AttemptContext, earlier: EarlierAttempt) -> Iterator[EarlierUpload]:
     terms = get_terms(earlier.contract)
+    if terms.immediate_pickup and list_pending_files(earlier.evidence):
+        # Its process may yet check the names, and would take our removal for a pickup.
+        attempt.write_idempotent(partial(record_fence, attempt, earlier.job))
+
     planned_files: list[FileToPublish] = []
     for intent in earlier.intents:
         planned_files += intent.files

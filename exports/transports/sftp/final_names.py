@@ -23,7 +23,7 @@ The server may still be processing the request.
 """
 
 NOT_OBSERVED: Final = StatResult(found=Found.NO_RESPONSE)
-_NOT_SENT: Final = ServerResponse(reply=Reply.NOT_SENT)
+NOT_SENT: Final = ServerResponse(reply=Reply.NOT_SENT)
 
 StatResults = dict[str, StatResult]
 
@@ -91,7 +91,7 @@ class FinalNames:
         return tuple(
             PublishedFile(
                 final=file.expected.name,
-                response=responses.get(file.expected.name, _NOT_SENT),
+                response=responses.get(file.expected.name, NOT_SENT),
                 after=finals.get(file.expected.name, NOT_OBSERVED),
                 temporary=temporaries.get(file.temporary, NOT_OBSERVED),
             )
@@ -144,7 +144,7 @@ class FinalNames:
         Unless the server accepted every rename, check the temporary names first. If the final names were
         checked first, a file that is renamed between the two checks would not be found under either name.
         """
-        accepted = all(responses.get(file.expected.name, _NOT_SENT).reply is Reply.ACCEPTED for file in files)
+        accepted = all(responses.get(file.expected.name, NOT_SENT).reply is Reply.ACCEPTED for file in files)
         temporaries: StatResults = {}
         if not accepted:
             self._pending_stat = None

@@ -38,6 +38,19 @@ def is_permanent(refusal: ServerResponse) -> bool:
     return refusal.code == UNSUPPORTED
 
 
+def may_be_locked(response: ServerResponse) -> bool:
+    return response.reply is Reply.REFUSED and not is_permanent(response)
+
+
+def is_unrenamed(*, final: StatResult, temporary: StatResult) -> bool:
+    """Return whether the checks of both names show that a rename has had no effect, so that it may be repeated.
+
+    A file under the final name may be this one: from an earlier try, or from a rename that copied it and then failed.
+    Once the partner had collected it, a retry would publish it again.
+    """
+    return final.found is Found.ABSENT and temporary.found is Found.PRESENT
+
+
 def pace_tries() -> Iterator[None]:
     """Yield for a first try, and then for each retry after the pause that a delivery would make."""
     yield
@@ -50,7 +63,7 @@ def retry_refused(request: Callable[[], ServerResponse], only_if: Callable[[], b
     """Repeat a request while it is refused, and return the last response. An unanswered one is never repeated."""
     for _ in pace_tries():
         response = request()
-        if response.reply is not Reply.REFUSED or is_permanent(response) or not only_if():
+        if not may_be_locked(response) or not only_if():
             break
     return response
 
@@ -58,16 +71,12 @@ def retry_refused(request: Callable[[], ServerResponse], only_if: Callable[[], b
 def retry_rename(
     session: SftpSession, terms: SftpTerms, temporary: str, final: str, rename: Callable[[], ServerResponse]
 ) -> ServerResponse:
-    """Repeat a refused `rename`, but like a delivery only while the server shows that the file is unpublished.
-
-    A file under the final name may be this one: from an earlier try, or from a rename that copied it and then failed.
-    Once the partner had collected it, a retry would publish it again.
-    """
+    """Repeat a refused `rename`, but like a delivery only while the server shows that the file is unpublished."""
 
     def is_unpublished() -> bool:
-        return (
-            session.stat_many([final])[final].found is Found.ABSENT
-            and session.stat_many([temporary], terms.temporary_folder)[temporary].found is Found.PRESENT
+        return is_unrenamed(
+            final=session.stat_many([final])[final],
+            temporary=session.stat_many([temporary], terms.temporary_folder)[temporary],
         )
 
     return retry_refused(rename, only_if=is_unpublished)

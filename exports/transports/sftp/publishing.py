@@ -13,7 +13,7 @@ import time
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import BinaryIO, Final
-from uuid import UUID
+from uuid import UUID, uuid4
 
 from exports import metrics
 from exports.choices import HoldCause
@@ -93,6 +93,9 @@ class Publisher:
         self._existing_responses: dict[str, StatResult] = {}
         self._has_started = False
         self._published_at = 0.0
+        self._try_id: UUID | None = None
+        self._responses: dict[str, ServerResponse] = {}
+        """The server's responses in the last try, by final name."""
         self._refusals = 0
         self._last_error: RetryableError | None = None
         self.last_evidence: Published | None = None
@@ -250,22 +253,18 @@ class Publisher:
 
         with self._connection.publishing():
             at_first_try = self._finals.before
-            changed_names = [name for name in before if before[name].found != at_first_try[name].found]
-            if changed_names:
-                # Either a rename without a response has taken effect, or someone else has taken the name.
-                was_refused = read_facts(self._log.case, files[0].expected).reply is Reply.REFUSED
-                reply = Reply.NOT_SENT if was_refused else Reply.NO_RESPONSE
-                responses = dict.fromkeys(changed_names, ServerResponse(reply=reply))
-            else:
+            # If a name has changed, either the last try has taken effect after all, or someone else has taken the
+            # name. Nothing is sent then, and what is observed is a further result of the last try.
+            if all(before[name].found == at_first_try[name].found for name in before):
                 includes_data_file = files[0].expected == self._log.case.files[0]
                 self._record_intent(files, before, sends_contacts=includes_data_file)
-                responses = self._finals.publish(files, self._progress)
-            results = self._finals.observe(files, responses)
+                self._responses = self._finals.publish(files, self._progress)
+            results = self._finals.observe(files, self._responses)
 
         for file, result in zip(files, results, strict=True):
             if result.response.reply is Reply.ACCEPTED and result.temporary.found is not Found.PRESENT:
                 self._temporaries.unregister(file)
-        record = Published(files=results, seconds=round(time.monotonic() - self._published_at, 3))
+        record = Published(try_id=self._try_id, files=results, seconds=round(time.monotonic() - self._published_at, 3))
         self._log.add_without_storing(record)
         remaining = self._list_remaining()
         if not remaining:
@@ -299,7 +298,7 @@ class Publisher:
         return observed
 
     def _record_intent(self, files: Sequence[File], before: dict[str, StatResult], *, sends_contacts: bool) -> None:
-        """Store an `AboutToPublish` evidence record. Raise DeliveryAbortedError if publishing is no longer allowed.
+        """Begin a try by storing its intent. Raise DeliveryAbortedError if publishing is no longer allowed.
 
         The record must be stored before any file is published.
         """
@@ -307,7 +306,9 @@ class Publisher:
             FileToPublish(temporary=file.temporary, final=file.expected.name, before=before[file.expected.name])
             for file in files
         ]
+        self._try_id = uuid4()
         record = AboutToPublish(
+            try_id=self._try_id,
             files=tuple(planned),
             directly=self._directly,
             server_identity=self._connection.session.host_key,
@@ -381,5 +382,5 @@ class Publisher:
             return
         response = ServerResponse(reply=Reply.NO_RESPONSE, text=message)
         files = [PublishedFile(final=name, response=response, after=NOT_OBSERVED) for name in before]
-        self._log.record(Published(files=tuple(files), collected_as=collected_as))
+        self._log.record(Published(try_id=self._try_id, files=tuple(files), collected_as=collected_as))
         self._recorder.hold(HoldCause.PAUSED, message)

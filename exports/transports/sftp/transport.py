@@ -7,7 +7,7 @@ from uuid import UUID
 
 from exports.conf import get_settings
 from exports.contracts.connection import ConnectionTerms
-from exports.delivery.evidence import Evidence, PublishedFile
+from exports.delivery.evidence import Evidence
 from exports.delivery.facts import Case
 from exports.errors import BuildStoppedError
 from exports.files.spool import ExportFile
@@ -73,7 +73,7 @@ class SftpTransport(RemoteTransport[SftpSession]):
 
     def publish_missing_files(
         self, session: SftpSession, case: Case, attempt_id: UUID, record: Callable[[Evidence], bool]
-    ) -> Iterator[PublishedFile]:
+    ) -> Iterator[Evidence]:
         return deliver_missing_files(session, self._terms, case, attempt_id, record)
 
     def scan(self, predicted: Sequence[str]) -> ScanResult:

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from exports.choices import HoldCause
-from exports.delivery.evidence import CleanedUp
+from exports.delivery.evidence import CleanedUp, Published
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
@@ -174,6 +174,28 @@ def test_replacement_waits_for_a_complete_that_the_server_has_begun(
     replacement = partner.run(replace(original))
 
     assert (replacement.failure_reason, partner.gateway.count("complete")) == (FailureReason.ORIGINAL_DELIVERED, 1)
+
+
+def test_result_that_is_stored_twice_does_not_end_the_wait_for_a_complete(
+    make_bucket_partner: MakePartner, instead_of_waiting: list[Callable[[], object]]
+) -> None:
+    partner = make_bucket_partner(has_gateway=True, control_files=[{"suffix": ".done"}])
+    delayed: list[Call] = []
+    partner.gateway.inject("complete", delayed.append, 2)
+    original = partner.create_export()
+    with run_in_child("deliver", original.id, "delivery.after_publish=kill:2") as worker:
+        assert worker.wait() == -signal.SIGKILL
+    (result,) = (record for record in load_evidence(reload(original)) if isinstance(record, Published))
+    transitions.append_evidence(reload(original), result)
+    transitions.expire_lease(original)
+    recover()
+    partner.gateway.inject("abort", lambda _: GatewayResponse(204), 2)
+    instead_of_waiting.append(delayed[0].forward)
+
+    partner.run(replace(original))
+
+    name = reload(original).expected_file_name
+    assert partner.read_files() == {name: FILE, f"{name}.done": b""}
 
 
 def test_replacement_sends_nothing_while_it_cannot_fence(make_bucket_partner: MakePartner) -> None:

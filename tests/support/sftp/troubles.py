@@ -30,6 +30,7 @@ class TroubledServer:
     """
 
     server: TestPartner
+    behaviour: Behaviour
     is_full: bool = False
     breaks_at_rename: bool = False
     loses_files: bool = False
@@ -80,7 +81,7 @@ def run_troubled_server(root: Path) -> Iterator[TroubledServer]:
         patch("exports.transports.sftp.delivery_connection.GRACE_SECONDS", 0),
         patch("exports.transports.sftp.final_names.MIN_RENAME_WAIT_SECONDS", 0),
     ):
-        troubled = TroubledServer(server)
+        troubled = TroubledServer(server, behaviour)
         behaviour.before = troubled.before
         behaviour.after = troubled.after
         yield troubled
