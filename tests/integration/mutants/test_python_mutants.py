@@ -13,11 +13,13 @@ from tests.support.mutants.python_mutants import assert_detected
 
 RULES = {
     "exports.delivery.proof_rules": "tests/unit/delivery/test_proof_rules.py",
+    "exports.delivery.tries": "tests/unit/delivery/test_tries.py",
     "exports.transports.remote.overlaps": "tests/unit/contracts/test_overlaps.py",
 }
 """Modules in which every condition is mutated, each with the unit tests that must notice."""
 
 _CORRECTIONS = "protocol/reconciliation/test_corrections.py"
+_TRIES = "unit/delivery/test_tries.py"
 _APPROVAL = "integration/contracts/test_approval_risks.py"
 _RECEIVERS = "integration/resilience/test_slow_receivers.py"
 _ISOLATION = "protocol/database/test_isolation_level.py"
@@ -165,6 +167,8 @@ GUARDS = [
     ),
     ("transports.remote.delivery_log", "reason is NotPublishedReason.ORIGINAL_DELIVERED", "False", _CORRECTIONS),
     ("delivery.proof_rules", "_INCOMPLETE if case.is_incomplete", "_INCOMPLETE if False", _CORRECTIONS),
+    ("delivery.proof_rules", "may_omit_a_try(case.evidence)", "False", _TRIES),
+    ("delivery.facts", "drop_repeated_results(case.evidence)", "case.evidence", _TRIES),
     ("queue.replacements", "overwrites and contract.proof.control_files", "False", _CORRECTIONS),
     (
         "transports.sftp.final_names",
@@ -275,6 +279,42 @@ GUARDS = [
 The prefixes `exports.` of a module and `tests/` of a file are omitted.
 """
 
+_REPAIRS = "rename-control-pickup-collects"
+TRY_GUARDS = [
+    ("delivery.tries", "Reply.NOT_SENT, Reply.REFUSED,", "Reply.REFUSED, Reply.NOT_SENT,", "direct-response-collects"),
+    ("delivery.tries", "if not self.results:", "if False:", "direct-response-collects"),
+    ("delivery.tries", "try_id or intent_counts[name]", "0", "rename-collects"),
+    ("transports.sftp.publishing", "uuid4()", "UUID(int=1)", "rename-collects"),
+    ("transports.sftp.control_files", "uuid4()", "UUID(int=1)", _REPAIRS),
+    ("delivery.facts", "ends_unanswered and ", "bool(tries) and ", _REPAIRS),
+    ("delivery.facts", "if last_result and ", "if False and ", "direct-response-collects"),
+    ("delivery.control_files", "AboutToPublish | ", "", _REPAIRS),
+    ("transports.remote.file_checks", "list_tries(case.evidence) == list_tries(known)", "True", _REPAIRS),
+    ("transports.sftp.control_files", "if terms.may_remove", "if False", "rename-control-awaits"),
+    (
+        "transports.sftp.control_files",
+        "not _remove(session, terms, name)",
+        "_remove(session, terms, name) is None",
+        "rename-control-awaits",
+    ),
+    ("transports.sftp.control_files", "not is_in_place(result, file.expected)", "False", "direct-controls-keeps"),
+    (
+        "transports.sftp.control_files",
+        "is_same_file(before, file.expected, size_identifies=True)",
+        "before.found is Found.PRESENT",
+        "direct-controls-keeps",
+    ),
+    ("transports.s3.transport", "not is_in_place(result, file)", "False", "s3-controls-blind-collects"),
+    (
+        "transports.s3.abandoned_uploads",
+        "any(file_try.reply is Reply.NO_RESPONSE for file_try in list_tries(evidence))",
+        "len(list_tries(evidence)) > [record.kind for record in evidence].count('published')",
+        "s3-control-keeps",
+    ),
+]
+"""The guards of repeated tries, as in `GUARDS`, but each with the scenario in which a sequence of faults notices."""
+_FAULT_SEQUENCES = "unit/delivery/test_fault_sequences.py::test_guarantees_survive_any_two_faults"
+
 
 def get_full_name(module: str) -> str:
     return module if module.startswith("reconciliation.") else f"exports.{module}"
@@ -319,12 +359,24 @@ def test_removing_a_guard_fails_the_integration_tests(
     assert_detected(module, source.replace(guard, mutation), tmp_path, f"tests/{tests}")
 
 
+@pytest.mark.mutants
+@pytest.mark.parametrize(("module", "guard", "mutation", "scenario"), TRY_GUARDS)
+def test_removing_a_guard_fails_a_sequence_of_faults(
+    module: str, guard: str, mutation: str, scenario: str, tmp_path: Path
+) -> None:
+    module = get_full_name(module)
+    mutant = read_source(module).replace(guard, mutation)
+
+    assert_detected(module, mutant, tmp_path, "-m", "soak", f"tests/{_FAULT_SEQUENCES}[{scenario}]")
+
+
 def test_every_quoted_guard_occurs_in_its_module() -> None:
     """The mutants rarely run, so this test notices a guard that was reworded or moved, and a file of tests too."""
     missing = []
-    for module, guard, _mutation, tests in GUARDS:
+    for module, guard, *_ in GUARDS + TRY_GUARDS:
         if guard not in read_source(get_full_name(module)):
             missing.append(f"{module}: {guard}")
+    for *_, tests in GUARDS:
         if not (PROJECT / "tests" / tests.partition("::")[0]).exists():
             missing.append(tests)
 
