@@ -90,7 +90,8 @@ class ScheduleForm(TimesForm, SelectionForm):
         coerce=lambda value: value == "True",
         help_text=(
             "Birthdays and other anniversaries still get one export for each run, "
-            "unless their days overlap, or the partner's files are overwritten or have only changes."
+            "unless their days overlap, or the partner's files are overwritten or have only changes. "
+            "An export that is held for too few exclusions or an uncollected file can also block them."
         ),
     )
     is_on = forms.BooleanField(label="Enabled", required=False, initial=True)
