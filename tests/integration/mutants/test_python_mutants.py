@@ -215,6 +215,7 @@ GUARDS = [
     ("transports.remote.polling", "error.is_access_refused or ", "True or ", _REFUSED_POLLS),
     ("transports.remote.polling", " if not response.file.disappears]", "]", _REFUSED_POLLS),
     ("transports.remote.polling", ", created_at__gte=since", "", _REFUSED_POLLS),
+    ("transports.remote.polling", "outage.created_by != POLL or ", "", _REFUSED_POLLS),
     ("queries.unfinished_runs", " or contract.only_changes", "", _BIRTHDAYS),
     ("queries.unfinished_runs", " or contract.proof.overwrites", "", _BIRTHDAYS),
     ("queries.unfinished_runs", "load_mailing(job_id).selection", "schedule.selection", _BIRTHDAYS),

@@ -302,3 +302,20 @@ def test_key_that_is_refused_while_a_response_is_awaited_holds_the_partner(
 
     assert not Hold.objects.filter(ended_at=None).exists()
     assert FeedEvent.objects.filter(kind="export.RejectedByPartner").exists()
+
+
+@pytest.mark.parametrize("s3_server", ["moto"], indirect=True)
+@pytest.mark.parametrize("tests_uploads", [True, False])
+def test_polls_hold_needs_an_upload_only_if_test_uploads_are_on(
+    make_bucket_partner: MakePartner, *, tests_uploads: bool
+) -> None:
+    partner = make_bucket_partner(has_gateway=True, rejection_name="{name}.rej", test_writes_files=tests_uploads)
+    partner.run()
+    partner.gateway.default = lambda _call: make_error(403, "InvalidAccessKeyId")
+    poll_once(partner.destination)
+    partner.gateway.default = lambda call: call.forward()
+    partner.gateway.inject("create", lambda _call: make_error(403, "AccessDenied"))
+
+    poll_once(partner.destination)
+
+    assert (Hold.objects.get(cause=HoldCause.UNREACHABLE).ended_at is None) is tests_uploads
