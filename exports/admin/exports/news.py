@@ -74,6 +74,11 @@ class News(NamedTuple):
         source = f" ({self.source})" if self.source else ""
         return f"{self.title}{source}. {self.detail}".strip()
 
+    @property
+    def note(self) -> str:
+        """The line below the title in the timeline."""
+        return ". ".join(part for part in (self.source, self.detail) if part)
+
 
 def find_latest_news(history: History) -> News | None:
     """Return the last thing that was reported about the file since its outcome was recorded."""

@@ -246,7 +246,7 @@ def _list_evidence(history: History) -> Iterator[TimelineEntry]:
                 and find_basis(history, following) is record
             )
             if not is_decided_at_once and (news := describe_news(record, history)):
-                yield TimelineEntry(event.recorded_at, news.title, note=f"{news.source} {news.detail}".strip())
+                yield TimelineEntry(event.recorded_at, news.title, note=news.note)
 
 
 def _describe_interruption(at: datetime, record: evidence.Interrupted) -> TimelineEntry:

@@ -10,9 +10,9 @@ import pytest
 from exports.models import ContactField, Destination, ExportJob
 from exports.models.for_policy import ExportForPolicy
 from exports.queue import policy
-from tests.support import transitions
+from tests.support import situations, transitions
 from tests.support.console.banners import fetch_banner, fetch_page, fetch_timeline
-from tests.support.console.pages import EXPORTS, sign_in_with_all_roles
+from tests.support.console.pages import EXPORTS, sign_in_with_all_roles, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.queries import reload
@@ -124,3 +124,11 @@ def test_export_page_explains_why_a_custom_policy_delays_an_export(
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{policy_class.__name__}")
 
     assert fetch_banner(viewer, ExportFactory.create(destination=approved_destination)).startswith(message)
+
+
+def test_timeline_ends_the_source_of_an_answer_before_the_next_sentence(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
+    job = situations.save_no(situations.save_yes(situations.unknown(approved_destination)))
+
+    assert "recorded by rosa. They said earlier that it arrived" in text_of(viewer.get(f"{EXPORTS}{job.id}/change/"))
