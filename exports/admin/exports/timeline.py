@@ -299,6 +299,9 @@ def build_stages(history: History, badge: Badge) -> list[Stage]:
         current = replace(current, note="")
     elif job.status in {Status.RUNNING, Status.DELIVERING} and (progress := describe_progress(history)):
         current = replace(current, note=progress)
+    elif history.last_transition and history.last_transition.kind in {EventKind.RECONCILED, EventKind.CORRECTED}:
+        # The file may have been sent days earlier.
+        current = replace(current, note=format_html("Outcome recorded {}", current.note))
 
     # The first stage is never ahead, so it needs no label here.
     labels = ("Prepare", "Send", "Confirm")

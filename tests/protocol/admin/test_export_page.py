@@ -132,3 +132,18 @@ def test_timeline_ends_the_source_of_an_answer_before_the_next_sentence(
     job = situations.save_no(situations.save_yes(situations.unknown(approved_destination)))
 
     assert "recorded by rosa. They said earlier that it arrived" in text_of(viewer.get(f"{EXPORTS}{job.id}/change/"))
+
+
+def test_last_stage_tells_the_time_of_a_decision_from_that_of_a_delivery(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
+    partner = approved_destination
+    expected = {
+        situations.delivered(partner): "Delivered",
+        situations.mark_as_delivered(situations.unknown(partner)): "Delivered Outcome recorded",
+        situations.correct_to_delivered(situations.denied(partner)): "Delivered Outcome recorded",
+        situations.denied(partner): "Failed Outcome recorded",
+    }
+
+    for job, words in expected.items():
+        assert re.search(rf"{words} \d\d:\d\d:\d\d", text_of(viewer.get(f"{EXPORTS}{job.id}/change/")))
