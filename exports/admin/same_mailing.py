@@ -27,6 +27,9 @@ from exports.queries.mailings import DROPPED, Mailing, Repeat, find_repeats
 from exports.queries.withdrawals import find_withdrawals
 from exports.states import TERMINAL, Status
 
+MAX_NAME_IN_LINK = 20
+"""A longer user name, such as an email address, would not fit in the last column of a list."""
+
 
 class RepeatForm(ActionForm):
     """Agreement counts only for `shown_exports`, so that it cannot cover an export that a colleague starts later."""
@@ -115,8 +118,9 @@ def choose_export(others: list[Repeat]) -> Repeat:
 def label_other(job: ExportJob) -> str:
     if job.status == Status.FAILED:
         return "Open the disputed export"
-    if ActorKind.USER.matches(job.created_by):
-        return f"Open {format_actor(job.created_by)}'s export"
+    name = format_actor(job.created_by)
+    if ActorKind.USER.matches(job.created_by) and len(name) <= MAX_NAME_IN_LINK:
+        return f"Open {name}'s export"
     return "Open the other export"
 
 

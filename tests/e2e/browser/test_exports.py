@@ -10,12 +10,19 @@ from playwright.sync_api import Page, expect
 
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
 from exports.states import Status
-from tests.support import transitions
+from tests.support import situations, transitions
 from tests.support.browser.steps import choose_everyone, send_rows, wait_for_banner
 from tests.support.browser.tab import BrowserTab
 from tests.support.console.pages import run_bulk_actions
 from tests.support.constants import ALIASES
-from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, Recipient, UserFactory
+from tests.support.factories import (
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    Recipient,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.transitions import cancel, claim
 from tests.support.worker import LocalWorker, paused_at
 
@@ -369,3 +376,29 @@ def test_cancellation_page_refreshes_to_show_the_final_status(  # noqa: PLR0917 
     wait_for_banner(olga.page, end)
     assert ExportJob.objects.get(id=job.id).status == status
     assert bool(recipient.list_files()) is (status == Status.COMPLETED)
+
+
+@pytest.mark.parametrize(
+    ("colleague", "label"),
+    [
+        ("user:maximiliane.woerth", "Open maximiliane.woerth's export"),
+        ("user:maximiliane.woerth@westmoreland.example", "Open the other export"),
+    ],
+)
+def test_list_shows_each_action_in_full_despite_long_names(
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, colleague: str, label: str
+) -> None:
+    other = TenantFactory.create(name="Westmoreland Wholesale and Mail Order")
+    partner = DestinationFactory.create(approved=True, tenant=other, name="Wolverhampton Mailing and Fulfilment")
+    name = "Winter catalogue for members and former members"
+    situations.add_replacement(ExportFactory.create(destination=partner, name=name, publish_timed_out=True))
+    ExportFactory.create(destination=partner, name=name, canceled=True)
+    ExportFactory.create(destination=partner, name=name, created_by=colleague)
+    user = UserFactory.create(tenants=[tenant, other], role="Export operators")
+
+    page = open_tab(user, viewport={"width": 1280, "height": 900}).open(LIST)
+
+    expect(page.locator("#rows")).to_contain_text(label)
+    assert page.locator("#rows .card-body").evaluate("card => card.scrollWidth <= card.clientWidth")
+    for action in page.locator(".row-actions a").all():
+        expect(action).to_be_in_viewport(ratio=1)
