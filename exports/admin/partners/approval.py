@@ -16,6 +16,7 @@ from django.core.exceptions import BadRequest
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
+from django.utils.html import format_html, format_html_join
 from pydantic import ValidationError
 
 from exports.access import UNCONFIRMED_ALIAS, actor_name
@@ -330,6 +331,8 @@ class VersionView(PartnerFormPage):
             "opt_out_notice": suggest_opt_out_marks(self.request, contract, fields),
             "handouts": get_connection_form(destination.kind).list_handouts(contract, destination),
         }
+        if destination.active_contract_id is None and destination.traits.has_server:
+            context["shared_folder_notice"] = _warn_of_shared_folder(self.record)
         if before is None or before.connection.credential != contract.connection.credential:
             context["public_key"] = find_public_key(contract.connection.credential)
         return context
@@ -429,6 +432,33 @@ class VersionView(PartnerFormPage):
             return Notice("amber", "This version cannot be approved.", (self.overlap,))
         for_others = advise_on_approval(self.request, self.destination.tenant, self.versions)
         return for_others or Notice("blue", "This version is waiting for approval.")
+
+
+def _warn_of_shared_folder(version: DestinationContract) -> Notice | None:
+    """Name the tenant's partners that have a new partner's account and folder.
+
+    Whoever changes `name` in a partner file may expect a rename, but adds a partner.
+    """
+    others = Destination.objects.filter(
+        tenant_id=version.destination.tenant_id,
+        archived_at=None,
+        active_contract__account=version.account,
+        active_contract__location=version.location,
+    ).order_by("name")
+    if not others:
+        return None
+
+    subject = "Another partner has" if len(others) == 1 else "Other partners have"
+    names = format_html_join(", ", '<a href="{}">{}</a>', ((destination_url(other), other.name) for other in others))
+    consequence = (
+        f"{version.destination.name} is a separate, new partner. "
+        "If this version is approved, the same people could be sent to that folder twice."
+    )
+    advice = (
+        "To rename the existing partner instead, do not approve this version. "
+        "Give the new partner another name, and then rename the existing one in its settings."
+    )
+    return Notice("amber", format_html("{} the same delivery folder: {}.", subject, names), (consequence, advice))
 
 
 def _find_barred_approvers(tenant: Tenant, versions: Versions) -> set[str]:

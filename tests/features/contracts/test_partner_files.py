@@ -9,6 +9,7 @@ import pytest
 from django.contrib.auth.models import User
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connections
+from django.utils import timezone
 
 from exports.actions.change_contract import ApprovalResult
 from exports.admin.partners.base import version_url
@@ -38,6 +39,7 @@ from tests.support.factories import (
     ContactFactory,
     DestinationFactory,
     ScheduleFactory,
+    TenantFactory,
     UserFactory,
 )
 from tests.support.privacy import erase, process_requests
@@ -51,6 +53,8 @@ NARROWED = FILE + 'conditions = [{ field = "email", operator = "is_not", values 
 PARTNERS = "/admin/exports/destination/"
 APPLY = f"{PARTNERS}apply-file/"
 API = "/api/v1/partner-files/"
+RENAMED = FILE.replace("Print shop", "Minster Print")
+SAME_FOLDER = "the same delivery folder"
 PASSWORD = {"password": "the-sftp-password"}
 
 
@@ -116,6 +120,74 @@ def test_file_only_proposes_and_the_issuer_of_the_token_cannot_approve(api: Api)
     exported = api.read(partner).json()["file"]
     assert PASSWORD["password"] not in exported
     assert "credential_id" not in exported
+
+
+def read_approval_page() -> str:
+    """Return the latest version's page, as an administrator of all tenants sees it."""
+    version = get_latest()
+    finish_test(version)
+    return text_of(sign_in_as("Export administrators", *Tenant.objects.all()).get(version_url(version)))
+
+
+def test_only_the_first_approval_names_a_partner_with_the_same_folder(api: Api, tenant: Tenant) -> None:
+    api.apply(FILE, credential=PASSWORD)
+    approve_latest()
+    api.apply(RENAMED, credential=PASSWORD)
+
+    text = read_approval_page()
+    assert f"Another partner has {SAME_FOLDER}: Print shop" in text
+    assert "rename the existing one in its settings." in text
+
+    submit_form(sign_in_as("Export administrators", tenant), version_url(get_latest()), do="approve", reason="Both")
+    assert not Destination.objects.filter(active_contract=None).exists()
+
+    api.apply(RENAMED.replace('["DE"]', '["AT"]'))
+    assert SAME_FOLDER not in read_approval_page()
+
+    api.apply(FILE, name="Third", credential=PASSWORD)
+    assert f"Other partners have {SAME_FOLDER}: Minster Print" in read_approval_page()
+
+
+@pytest.mark.parametrize(
+    ("old", "new"), [("/inbox", "/letters"), ('"acme"', '"other"'), ('"acme"', '"acme"\nport = 2222')]
+)
+def test_approval_names_no_partner_with_another_account_or_folder(api: Api, old: str, new: str) -> None:
+    api.apply(FILE, credential=PASSWORD)
+    approve_latest()
+
+    assert api.apply(RENAMED.replace(old, new), credential=PASSWORD).status_code == 201
+
+    assert SAME_FOLDER not in read_approval_page()
+
+
+def test_approval_names_no_archived_partner(api: Api) -> None:
+    api.apply(FILE, credential=PASSWORD)
+    Destination.objects.filter(id=approve_latest().id).update(is_enabled=False, archived_at=timezone.now())
+
+    assert api.apply(RENAMED, credential=PASSWORD).status_code == 201
+
+    assert SAME_FOLDER not in read_approval_page()
+
+
+def test_approval_names_no_partner_of_another_tenant(api: Api) -> None:
+    api.apply(FILE, credential=PASSWORD)
+    approve_latest()
+    other = TenantFactory.create()
+    other_api = Api(UserFactory.create(tenants=[other], role="Export administrators"), other)
+
+    assert other_api.apply(RENAMED, credential=PASSWORD).status_code == 201
+
+    assert "Print shop" not in read_approval_page()
+
+
+def test_approval_of_a_download_names_no_other_download(api: Api, tenant: Tenant) -> None:
+    file = 'name = "Print shop"\n[contract]\ncolumns = ["email"]\nconnection = { kind = "download" }'
+    api.apply(file)
+    assert approve(get_latest()) is ApprovalResult.RECORDED
+
+    assert api.apply(file, name="Minster Print").status_code == 201
+
+    assert SAME_FOLDER not in text_of(sign_in_as("Export administrators", tenant).get(version_url(get_latest())))
 
 
 def test_check_and_repetition_change_nothing(api: Api) -> None:
