@@ -79,6 +79,16 @@ def test_overview_shows_why_exports_to_a_partner_are_delayed(
     assert ALL_CLEAR not in text
 
 
+def test_attention_page_does_not_deny_the_hold_that_it_lists(viewer: RoleClient, destination: Destination) -> None:
+    backdate_creation(ExportFactory.create(destination=destination), seconds=60)
+
+    text = text_of(viewer.get("/admin/attention/"))
+
+    assert f"On hold {destination.name} 1 export is waiting." in text
+    assert text.lower().count("on hold") == 1
+    assert "All holds, including ended ones" in text
+
+
 def test_overview_warns_about_exports_that_have_no_approved_contract(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
