@@ -64,7 +64,10 @@ class ConditionForm(RowForm):
             {name: traits.operators for name, traits in TYPES.items()} | dict.fromkeys(LIST_FIELDS, WITH_LIST)
         ),
     )
-    value = forms.CharField(required=False, widget=forms.TextInput({"data-hints": json.dumps(_HINTS)}))
+    value = forms.CharField(
+        required=False,
+        widget=forms.TextInput({"data-hints": json.dumps(_HINTS), "data-several": json.dumps(WITH_SEVERAL_VALUES)}),
+    )
     include_empty = forms.BooleanField(label="or empty", required=False)
     group = forms.CharField(required=False, widget=forms.HiddenInput)
     """Adjacent rows with the same non-empty value form a group."""

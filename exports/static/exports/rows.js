@@ -59,6 +59,7 @@
         const hints = JSON.parse(text.dataset.hints);
         const takesValue = hints[operator] !== "";
         text.placeholder = hints[operator] ?? hints[type] ?? "";
+        input("value").closest(".field").classList.toggle("several", JSON.parse(text.dataset.several).includes(operator));
         show(offerChoices(input("value"), JSON.parse(text.dataset.choices)[type]), takesValue);
         show(input("include_empty"), takesValue && !["has_none", "on_list", "not_on_list"].includes(operator));
     }

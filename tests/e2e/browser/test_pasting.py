@@ -152,3 +152,13 @@ def test_cells_pasted_into_a_comparison_with_one_value_get_a_note(value: Locator
     paste(value, "Berlin\tBonn\r\n")
 
     value.page.get_by_text("“Berlin, Bonn, Kiel” counts as one value").wait_for()
+
+
+@pytest.mark.parametrize("width", [1280, 1366])
+def test_four_pasted_cities_can_be_read_without_scrolling(value: Locator, width: int) -> None:
+    value.page.set_viewport_size({"width": width, "height": 800})
+
+    paste(value, "Frankfurt am Main, Bad Homburg\nDüsseldorf, Hamburg")
+
+    expect(find_warning(value)).to_be_visible()
+    assert value.evaluate("input => input.scrollWidth <= input.clientWidth")
