@@ -31,7 +31,7 @@ help:
 	@echo "make bench         Run the benchmarks (PART=... selects parts, ARGS=--help lists options)"
 	@echo "make docs          Build the documentation in site/"
 	@echo "make pictures      Regenerate the documentation's screenshots (needs Chromium)"
-	@echo "make release-data  If there are new migrations, pin them and keep a sample database for upgrade tests"
+	@echo "make release-data  Pin the migrations, and keep a sample database for upgrade tests"
 	@echo "make format        Sort the imports and format the code"
 	@echo "make lint          Check formatting, style, types, imports, templates, migrations and deployment settings"
 	@echo "make install       Create or update .venv (BASE_PYTHON=... selects the interpreter)"

@@ -195,7 +195,7 @@ def test_database_of_this_version_can_be_recorded(
 
     check_upgrade(admin_url, account, dump)
 
-    if os.environ.get("EXPORT_TEST_RECORD_RELEASE") and dumps.has_unpinned_migrations():
+    if os.environ.get("EXPORT_TEST_RECORD_RELEASE") and __version__ not in WITHOUT_DUMP:
         assert __version__ not in RELEASED, "This version is released. Set the next one in exports/__init__.py."
         assert dumps.find_changed_migrations() == []
         shutil.copy(dump, dumps.RELEASES)

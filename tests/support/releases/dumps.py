@@ -125,11 +125,6 @@ def list_checksums() -> list[str]:
     return [f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.relative_to(PROJECT)}" for file in files]
 
 
-def has_unpinned_migrations() -> bool:
-    """Return whether a release would need a dump of its own. A new stored format comes with a migration too."""
-    return not set(list_checksums()) <= set(CHECKSUMS.read_text().splitlines())
-
-
 def find_changed_migrations() -> list[str]:
     """Return the paths of the pinned files that have changed or are missing."""
     return sorted(line.split()[1] for line in set(CHECKSUMS.read_text().splitlines()) - set(list_checksums()))
