@@ -279,28 +279,32 @@ class Stage:
     tone: str = ""
 
 
+_LATER_OUTCOMES = (EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED, EventKind.CORRECTED)
+
+
 def build_stages(history: History, badge: Badge) -> list[Stage]:
     """Return all four stages of an export's progress bar, including those the export has not reached."""
     job = history.job
     times = {event.kind: event.recorded_at for event in history.attempt_events}
+    # Such an outcome can be recorded days after the file was sent, so the two times must not be confused.
+    is_recorded_later = job.status != Status.OUTCOME_UNKNOWN and not times.keys().isdisjoint(_LATER_OUTCOMES)
     passed = []
     if job.status not in {Status.QUEUED, Status.CANCELED, Status.REJECTED}:
         passed.append(Stage("Queued", clock_tag(job.created_at, job.created_at), "green"))
     if job.delivery_authorized_at is not None:
         passed.append(Stage("Prepared", _measure(times.get(EventKind.CLAIMED), job.delivery_authorized_at), "green"))
     if job.status in {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
-        label = "Stored" if job.destination.traits.stores_files else "Sent"
-        if job.status == Status.OUTCOME_UNKNOWN:
-            label = "Sending began"
-        passed.append(Stage(label, _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
+        when = _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED))
+        if is_recorded_later and job.delivery_authorized_at:
+            when = format_html("Began {}", clock_tag(job.delivery_authorized_at, history.since))
+        passed.append(Stage(_label_sending(history), when, "green"))
 
     current = Stage(badge.label, clock_tag(history.since, job.created_at), badge.tone)
     if history.stored_file:  # The time of the last transition is that of storing.
         current = replace(current, note="")
     elif job.status in {Status.RUNNING, Status.DELIVERING} and (progress := describe_progress(history)):
         current = replace(current, note=progress)
-    elif history.last_transition and history.last_transition.kind in {EventKind.RECONCILED, EventKind.CORRECTED}:
-        # The file may have been sent days earlier.
+    elif is_recorded_later:
         current = replace(current, note=format_html("Outcome recorded {}", current.note))
 
     # The first stage is never ahead, so it needs no label here.
@@ -312,6 +316,12 @@ def build_stages(history: History, badge: Badge) -> list[Stage]:
         note = "Not recorded" if describe_lost_delivery(history) else "Not reached"
     ahead = [Stage(label, note) for label in labels[len(passed) :]]
     return [*passed, current, *ahead]
+
+
+def _label_sending(history: History) -> str:
+    if history.job.status == Status.OUTCOME_UNKNOWN:
+        return "Sending began"
+    return "Stored" if history.job.destination.traits.stores_files else "Sent"
 
 
 def _measure(start: datetime | None, end: datetime | None) -> str:

@@ -16,6 +16,7 @@ from tests.support.console.pages import EXPORTS, sign_in_with_all_roles, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.queries import reload
+from tests.support.recovery import recover
 from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker
 
@@ -138,7 +139,12 @@ def test_last_stage_tells_the_time_of_a_decision_from_that_of_a_delivery(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     partner = approved_destination
+    recovered = ExportFactory.create(destination=partner, delivering=True)
+    transitions.append_evidence(recovered, transitions.about_to_publish(recovered), transitions.published(recovered))
+    transitions.expire_lease(recovered)
+    recover()
     expected = {
+        recovered: r"Sent Began \d\d:\d\d:\d\d Delivered Outcome recorded",
         situations.delivered(partner): "Delivered",
         situations.mark_as_delivered(situations.unknown(partner)): "Delivered Outcome recorded",
         situations.correct_to_delivered(situations.denied(partner)): "Delivered Outcome recorded",
