@@ -455,8 +455,8 @@ def _warn_of_shared_folder(version: DestinationContract) -> Notice | None:
         "If this version is approved, the same people could be sent to that folder twice."
     )
     advice = (
-        "To rename the existing partner instead, do not approve this version. "
-        "Give the new partner another name, and then rename the existing one in its settings."
+        "If a rename was meant, decline this version. A partner is renamed in its settings. "
+        "Rename this new one first, so that its name is free for the existing one."
     )
     return Notice("amber", format_html("{} the same delivery folder: {}.", subject, names), (consequence, advice))
 

@@ -136,7 +136,7 @@ def test_only_the_first_approval_names_a_partner_with_the_same_folder(api: Api, 
 
     text = read_approval_page()
     assert f"Another partner has {SAME_FOLDER}: Print shop" in text
-    assert "rename the existing one in its settings." in text
+    assert "A partner is renamed in its settings." in text
 
     submit_form(sign_in_as("Export administrators", tenant), version_url(get_latest()), do="approve", reason="Both")
     assert not Destination.objects.filter(active_contract=None).exists()
