@@ -14,10 +14,8 @@ from exports.delivery.evidence import (
     LaterCheck,
     PartnerStatement,
     Published,
-    PublishedFile,
-    Reply,
 )
-from exports.delivery.facts import Case, ExpectedFile, find_acknowledgments, is_same_file
+from exports.delivery.facts import Case, ExpectedFile, find_acknowledgments
 from exports.delivery.proof_rules import Conclusion, evaluate_file
 from exports.delivery.statements import find_differences
 
@@ -44,11 +42,6 @@ def list_files(terms: ProofTerms, data: ExpectedFile) -> tuple[ExpectedFile, ...
         content = render_control_file(control.content, data)
         files.append(ExpectedFile(control.get_name(data.name), len(content), hashlib.sha256(content).hexdigest()))
     return tuple(files)
-
-
-def is_in_place(result: PublishedFile, control_file: ExpectedFile) -> bool:
-    """Return whether the server has accepted a control file, or shows all of it, so that the next one may follow."""
-    return result.response.reply is Reply.ACCEPTED or is_same_file(result.after, control_file, size_identifies=True)
 
 
 def are_control_files_in_doubt(case: Case | None) -> bool:

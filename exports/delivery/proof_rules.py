@@ -34,7 +34,7 @@ from exports.delivery.facts import (
     read_facts,
 )
 from exports.delivery.statements import find_current_statement, find_differences
-from exports.delivery.tries import may_omit_a_try
+from exports.delivery.tries import may_omit_a_legacy_try
 from exports.states import Status
 
 
@@ -185,7 +185,7 @@ RULES: Final = (
             _is_missing_under_both_names(facts)
             and facts.immediate_pickup
             and facts.checked_in_time
-            and facts.reply is Reply.NO_RESPONSE
+            and facts.ends_unanswered
         ),
     ),
     _not_delivered(
@@ -258,7 +258,7 @@ def evaluate_files(case: Case) -> Verdict:
     verdict = STORED if case.is_stored else evaluate_file(case, case.files[0])
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
         # These rules rely on what the attempt did not record.
-        if may_omit_a_try(case.evidence):
+        if may_omit_a_legacy_try(case.evidence):
             return UNPROVEN
         return _INCOMPLETE if case.is_incomplete else _explain_not_delivered(case, verdict)
     if not (missing := find_missing_files(case)):

@@ -98,7 +98,7 @@ def drop_repeated_results(evidence: Iterable[Evidence]) -> Iterator[Evidence]:
         yield record
 
 
-def may_omit_a_try(evidence: Sequence[Evidence]) -> bool:
+def may_omit_a_legacy_try(evidence: Sequence[Evidence]) -> bool:
     """Return whether a worker of a release up to 2.5 may have tried again without storing another intent.
 
     If the write of an intent was lost, it took the previous one for it. So once it has recorded that it will try

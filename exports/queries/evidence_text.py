@@ -102,7 +102,7 @@ def describe_evidence(record: evidence.Evidence, sent: ExpectedFile | None = Non
         case evidence.FoundByReplacement():
             return "A replacement found that this file had arrived, and sent nothing."
         case evidence.Fenced():
-            return "A later export started. It prevents this attempt from publishing out of order."
+            return "A later export started. It prevents this attempt from publishing after it."
         case evidence.Acknowledged(accepted=True, text=text):
             return f"The partner acknowledged the file{quote(text)}."
         case evidence.Acknowledged(text=text):

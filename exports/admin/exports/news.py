@@ -107,7 +107,10 @@ def describe_news(record: evidence.Evidence, history: History) -> News | None:
             return News("A restore or failover interrupted the sending, so later records may be missing")
         case evidence.Published(files=(data, *_others)) if data.response.reply is evidence.Reply.ACCEPTED:
             return News(f"Their server accepted {shorten_name(data.final, history.job)}")
-        case evidence.Published(files=(data, *_others)) if data.final not in history.control_file_names:
+        case evidence.Published(files=(file, *_others)) if file.final in history.control_file_names:
+            name = shorten_name(file.final, history.job)
+            return News(f"Their server did not confirm {name}{quote(file.response.text)}")
+        case evidence.Published(files=(data, *_others)):
             return _describe_sighting(data.after, history)
         case evidence.LaterCheck(files=files) if history.job.expected_file_name in files:
             return _describe_sighting(files[str(history.job.expected_file_name)], history)

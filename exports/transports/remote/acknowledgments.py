@@ -22,14 +22,13 @@ from exports.delivery.evidence import (
     Acknowledged,
     Binding,
     Found,
+    Published,
     PublishedFile,
-    Reply,
     StatResult,
     encode,
 )
-from exports.delivery.facts import Case, is_same_file
+from exports.delivery.facts import Case, is_in_place
 from exports.delivery.proof_rules import Conclusion, evaluate_file
-from exports.delivery.tries import list_tries
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contracts, read_expected_file
 from exports.queries.responses import COLLECTOR, find_awaiting_response, has_response
@@ -118,17 +117,15 @@ def _was_published(case: Case, name: str) -> bool:
     expected = next((file for file in case.files if file.name == name), None)
     if expected is None:
         return False
-    is_proved = evaluate_file(case, expected).conclusion is Conclusion.COMPLETED
-
-    def shows_whole_file(result: PublishedFile) -> bool:
-        if is_proved:
-            return result.after.found is Found.PRESENT
-        # A refused write can leave a gap in a file of the right size.
-        is_unanswered = result.response.reply is Reply.NO_RESPONSE
-        return is_unanswered and is_same_file(result.after, expected, size_identifies=True)
-
-    results = [result for file_try in list_tries(case.evidence) if file_try.name == name for result in file_try.results]
-    return any(result.response.reply is Reply.ACCEPTED or shows_whole_file(result) for result in results)
+    results: list[PublishedFile] = []
+    for record in case.evidence:
+        if isinstance(record, Published):
+            results += [file for file in record.files if file.final == name]
+    if any(is_in_place(result, expected) for result in results):
+        return True
+    # The rules accept more, such as a rename that took effect although the server reported an error.
+    was_seen = any(result.after.found is Found.PRESENT for result in results)
+    return was_seen and evaluate_file(case, expected).conclusion is Conclusion.COMPLETED
 
 
 def _append(session: RemoteSession, awaited: AwaitedResponse, stat: StatResult) -> None:

@@ -10,7 +10,7 @@ from uuid import UUID, uuid4
 from exports.conf import get_settings
 from exports.contracts.connection import ConnectionTerms
 from exports.contracts.contract import Contract
-from exports.delivery.control_files import is_in_place, render_control_file
+from exports.delivery.control_files import render_control_file
 from exports.delivery.evidence import (
     AboutToPublish,
     Evidence,
@@ -20,7 +20,7 @@ from exports.delivery.evidence import (
     PublishedFile,
     UploadStarted,
 )
-from exports.delivery.facts import Case, is_same_file
+from exports.delivery.facts import Case, is_in_place, is_same_file
 from exports.delivery.proof_rules import find_missing_files
 from exports.errors import PartnerUnavailableError
 from exports.files.spool import ExportFile

@@ -5,7 +5,6 @@ import secrets
 from collections.abc import Callable, Iterator
 from uuid import UUID, uuid4
 
-from exports.delivery.control_files import is_in_place
 from exports.delivery.evidence import (
     AboutToPublish,
     FileToPublish,
@@ -17,11 +16,11 @@ from exports.delivery.evidence import (
     ServerResponse,
     StatResult,
 )
-from exports.delivery.facts import Case, is_same_file
+from exports.delivery.facts import Case, is_in_place, is_same_file
 from exports.delivery.proof_rules import find_missing_files
 from exports.delivery.tries import list_pending_files
 from exports.transports.sftp.final_names import NOT_OBSERVED, NOT_SENT
-from exports.transports.sftp.new_files import is_unrenamed, may_be_locked, pace_tries, retry_refused
+from exports.transports.sftp.new_files import is_retryable_refusal, is_unrenamed, pace_tries, retry_refused
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import File, list_local_files, make_temporary_name
 from exports.transports.sftp.terms import Publishing, SftpTerms
@@ -56,10 +55,7 @@ def deliver_missing_files(
             return
 
         if terms.publishing is Publishing.RENAME:
-            # An earlier repair may have left its upload without any record. The attempt numbers its own from 1.
-            number = 1_000 + secrets.randbelow(1_000_000)
-            file.temporary = make_temporary_name(terms, file.expected.name, attempt_id, number)
-            upload = _put(session, file, file.temporary, terms.temporary_folder)
+            upload = _upload(session, terms, file, attempt_id)
             if upload.reply is not Reply.ACCEPTED:
                 yield Interrupted(step="write", text=f"{file.expected.name} could not be uploaded: {upload.text}")
                 return
@@ -73,6 +69,14 @@ def deliver_missing_files(
                 break
         if not is_in_place(result, file.expected):
             return
+
+
+def _upload(session: SftpSession, terms: SftpTerms, file: File, attempt_id: UUID) -> ServerResponse:
+    """Give `file` a temporary name, and upload it under that name."""
+    # An earlier repair may have left its upload without any record. The attempt numbers its own from 1.
+    number = 1_000 + secrets.randbelow(1_000_000)
+    file.temporary = make_temporary_name(terms, file.expected.name, attempt_id, number)
+    return _put(session, file, file.temporary, terms.temporary_folder)
 
 
 def _build_intent(session: SftpSession, file: File, before: StatResult) -> AboutToPublish:
@@ -116,4 +120,4 @@ def _observe(session: SftpSession, terms: SftpTerms, file: File, response: Serve
 
 
 def _may_retry(result: PublishedFile) -> bool:
-    return may_be_locked(result.response) and is_unrenamed(final=result.after, temporary=result.temporary)
+    return is_retryable_refusal(result.response) and is_unrenamed(final=result.after, temporary=result.temporary)

@@ -38,7 +38,7 @@ def is_permanent(refusal: ServerResponse) -> bool:
     return refusal.code == UNSUPPORTED
 
 
-def may_be_locked(response: ServerResponse) -> bool:
+def is_retryable_refusal(response: ServerResponse) -> bool:
     return response.reply is Reply.REFUSED and not is_permanent(response)
 
 
@@ -63,7 +63,7 @@ def retry_refused(request: Callable[[], ServerResponse], only_if: Callable[[], b
     """Repeat a request while it is refused, and return the last response. An unanswered one is never repeated."""
     for _ in pace_tries():
         response = request()
-        if not may_be_locked(response) or not only_if():
+        if not is_retryable_refusal(response) or not only_if():
             break
     return response
 

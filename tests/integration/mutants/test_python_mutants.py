@@ -167,7 +167,7 @@ GUARDS = [
     ),
     ("transports.remote.delivery_log", "reason is NotPublishedReason.ORIGINAL_DELIVERED", "False", _CORRECTIONS),
     ("delivery.proof_rules", "_INCOMPLETE if case.is_incomplete", "_INCOMPLETE if False", _CORRECTIONS),
-    ("delivery.proof_rules", "may_omit_a_try(case.evidence)", "False", _TRIES),
+    ("delivery.proof_rules", "may_omit_a_legacy_try(case.evidence)", "False", _TRIES),
     ("delivery.facts", "drop_repeated_results(case.evidence)", "case.evidence", _TRIES),
     ("queue.replacements", "overwrites and contract.proof.control_files", "False", _CORRECTIONS),
     (
@@ -287,7 +287,7 @@ TRY_GUARDS = [
     ("delivery.tries", "try_id or intent_counts[name]", "0", "rename-collects"),
     ("transports.sftp.publishing", "uuid4()", "UUID(int=1)", "rename-collects"),
     ("transports.sftp.control_files", "uuid4()", "UUID(int=1)", _REPAIRS),
-    ("delivery.facts", "ends_unanswered and ", "bool(tries) and ", _REPAIRS),
+    ("delivery.proof_rules", "facts.ends_unanswered", "facts.reply is Reply.NO_RESPONSE", _REPAIRS),
     ("delivery.facts", "if last_result and ", "if False and ", "direct-response-collects"),
     ("delivery.control_files", "AboutToPublish | ", "", _REPAIRS),
     ("transports.remote.file_checks", "list_tries(case.evidence) == list_tries(known)", "True", _REPAIRS),

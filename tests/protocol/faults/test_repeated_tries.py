@@ -371,6 +371,7 @@ def test_incomplete_control_file_is_not_described_as_delivered_or_as_the_data_fi
     assert (server.root / f"{DATA}.sha256").read_bytes() == b""
     assert "We have delivered it since" not in page
     assert "with 0 bytes instead of" not in page
+    assert f"Their server did not confirm {DATA}.sha256" in page
 
 
 def test_acknowledgment_does_not_show_that_we_delivered_the_control_file(

@@ -64,7 +64,7 @@ def test_result_answers_only_its_own_intent() -> None:
 
 @pytest.mark.parametrize("last", [result(2), result(2, Reply.NO_RESPONSE, Found.ABSENT), RETRIES])
 def test_record_that_is_stored_twice_changes_nothing(last: Evidence) -> None:
-    evidence = [intent(1), result(1), RETRIES, intent(2), last, Fenced(by_job_id=UUID(int=1))]
+    evidence: list[Evidence] = [intent(1), result(1), RETRIES, intent(2), last, Fenced(by_job_id=UUID(int=1))]
     facts = read_facts(Case(TERMS, (FILE,), evidence), FILE)
 
     for original, later in combinations_with_replacement(range(len(evidence)), 2):
