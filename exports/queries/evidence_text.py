@@ -18,7 +18,7 @@ from exports.delivery import evidence
 from exports.delivery.facts import ExpectedFile, is_same_file
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion
 from exports.delivery.statements import describe_differences, find_differences
-from exports.delivery.tries import list_pending_files
+from exports.delivery.tries import list_pending_files, may_omit_a_legacy_try
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
@@ -318,7 +318,7 @@ def find_cause(history: History) -> str:
     if any(isinstance(record, evidence.Unreadable) and not record.text for record in records):
         return "The cause was deleted after the retention period."
     has_result = any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records)
-    is_cut_off = not has_result or bool(list_pending_files(records))
+    is_cut_off = not has_result or bool(list_pending_files(records)) or may_omit_a_legacy_try(records)
     if ending and ending.kind == EventKind.RESOLVED_BY_RECOVERY and is_cut_off:
         return "Our system was interrupted while sending."
 

@@ -1,4 +1,4 @@
-"""The changelog's query for the exports that a release up to 2.5 may have sent twice, or misjudged."""
+"""The exports that a release up to 2.5 may have sent twice, or misjudged."""
 
 import json
 import re
@@ -8,11 +8,24 @@ import pytest
 from django.db import connection
 
 from config.embedded.processes import PROJECT
-from exports.delivery.evidence import Evidence, FileToPublish, Found, LaterCheck, Reply, StatResult, encode
+from exports.delivery.evidence import (
+    Evidence,
+    FileToPublish,
+    Found,
+    Interrupted,
+    LaterCheck,
+    Published,
+    Reply,
+    StatResult,
+    encode,
+)
 from exports.models import Destination
+from tests.support.console.pages import text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory
-from tests.support.transitions import about_to_publish, append_evidence, published
+from tests.support.recovery import recover
+from tests.support.roles import RoleClient
+from tests.support.transitions import about_to_publish, append_evidence, expire_lease, published
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -34,7 +47,7 @@ def encode_as_version_5(record: Evidence) -> str:
         ("intent not_sent", True),
     ],
 )
-def test_query_lists_the_exports_that_may_have_been_tried_again(
+def test_changelogs_query_lists_the_exports_that_may_have_been_tried_again(
     destination: Destination, history: str, *, is_listed: bool
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
@@ -57,3 +70,22 @@ def test_query_lists_the_exports_that_may_have_been_tried_again(
         rows = cursor.fetchall()
 
     assert rows == ([(job.id, job.expected_file_name)] if is_listed else [])
+
+
+@pytest.mark.usefixtures("check_invariants")
+def test_refusal_before_a_crash_is_neither_proof_nor_cause(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, delivering=True)
+    absent = StatResult(found=Found.ABSENT)
+    (refused,) = published(job, Reply.REFUSED, absent).files
+    result = Published(files=(refused.model_copy(update={"temporary": StatResult(found=Found.PRESENT)}),))
+    retry = Interrupted(step="publish", text="The server refuses to give files their final name.")
+    records = (about_to_publish(job), result, retry, LaterCheck(files={refused.final: absent}))
+    append_evidence(job, *map(encode_as_version_5, records))
+    expire_lease(job)
+
+    recover()
+
+    page = text_of(staff.get(f"/admin/exports/exportjob/{job.id}/reconcile/"))
+    assert "We cannot tell from our side: our system was interrupted while sending." in page
