@@ -8,13 +8,7 @@ from typing import assert_never
 
 from exports.contracts.connection import ProofTerms
 from exports.contracts.delivery import ControlContent
-from exports.delivery.evidence import (
-    AboutToPublish,
-    Binding,
-    LaterCheck,
-    PartnerStatement,
-    Published,
-)
+from exports.delivery.evidence import AboutToPublish, Binding, LaterCheck, PartnerStatement, Published
 from exports.delivery.facts import Case, ExpectedFile, find_acknowledgments
 from exports.delivery.proof_rules import Conclusion, evaluate_file
 from exports.delivery.statements import find_differences

@@ -58,7 +58,7 @@ def _repair(
 def _may_still_publish(job: ExportJob, known: Sequence[Evidence]) -> bool:
     """Return False if the attempt has been superseded or cancelled, or if a try has a record that is not `known`.
 
-    Another process has then published a file, or is about to, so the partner's report is out of date.
+    Such a record comes from another process, which may have published the file since the partner's report.
     """
     case = load_case(job)
     if case is None or case.is_superseded or find_standing_cancellations(job).exists():

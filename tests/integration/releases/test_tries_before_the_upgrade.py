@@ -81,7 +81,7 @@ def test_refusal_before_a_crash_is_neither_proof_nor_cause(
     (refused,) = published(job, Reply.REFUSED, absent).files
     result = Published(files=(refused.model_copy(update={"temporary": StatResult(found=Found.PRESENT)}),))
     retry = Interrupted(step="publish", text="The server refuses to give files their final name.")
-    records = (about_to_publish(job), result, retry, LaterCheck(files={refused.final: absent}))
+    records: list[Evidence] = [about_to_publish(job), result, retry, LaterCheck(files={refused.final: absent})]
     append_evidence(job, *map(encode_as_version_5, records))
     expire_lease(job)
 
