@@ -183,7 +183,7 @@ def test_every_role_is_offered_exactly_what_is_accepted(cases: dict[str, Case], 
             assert next(iter(suggested), None) == cases[name].suggested.get(role), (role, name)
             if set(cases[name].suggested.values()) - {EMAIL} and not any(suggested.values()):
                 assert re.search(WHO_CAN, text_of(page)), (role, name)
-            (row,) = (row for row in rows if re.search(rf'"row">\s*<a href="{export_url(job.id)}"', row))
+            (row,) = (row for row in rows if re.search(rf'"row"[^>]*>\s*<a href="{export_url(job.id)}"', row))
             assert re.findall(r'data-suggested href="([^"]*)"', row) == list(filter(None, suggested.values()))
 
 
