@@ -84,7 +84,8 @@ def list_tries(evidence: Iterable[Evidence]) -> list[Try]:
 
 def list_pending_files(evidence: Iterable[Evidence]) -> list[FileToPublish]:
     """Return the file of each try without a result. Its process has died, or is frozen and may yet go on."""
-    return [file_try.planned for file_try in list_tries(evidence) if file_try.planned and not file_try.results]
+    pending = [file_try.planned for file_try in list_tries(evidence) if not file_try.results]
+    return list(filter(None, pending))  # Only for the type: a try without a result is known from its intent.
 
 
 def drop_repeated_results(evidence: Iterable[Evidence]) -> Iterator[Evidence]:

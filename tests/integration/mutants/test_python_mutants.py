@@ -168,6 +168,7 @@ GUARDS = [
     ("transports.remote.delivery_log", "reason is NotPublishedReason.ORIGINAL_DELIVERED", "False", _CORRECTIONS),
     ("delivery.proof_rules", "_INCOMPLETE if case.is_incomplete", "_INCOMPLETE if False", _CORRECTIONS),
     ("delivery.proof_rules", "may_omit_a_legacy_try(case.evidence)", "False", _TRIES),
+    ("delivery.tries", " if not file_try.results", "", _TRIES),
     ("delivery.facts", "drop_repeated_results(case.evidence)", "case.evidence", _TRIES),
     ("queue.replacements", "overwrites and contract.proof.control_files", "False", _CORRECTIONS),
     (

@@ -27,6 +27,7 @@ from exports.delivery.evidence import (
 from exports.delivery.facts import Case, ExpectedFile, read_facts
 from exports.delivery.proof_rules import Conclusion, evaluate_files
 from exports.delivery.renames import is_rename_refused
+from exports.delivery.tries import list_pending_files
 
 FILE = ExpectedFile("a.csv", 10, "aa" * 32)
 TERMS = ProofTerms(proofs=frozenset({Proof.SIZE, Proof.TAKEN, Proof.REFUSED}), immediate_pickup=True)
@@ -70,6 +71,13 @@ def test_record_that_is_stored_twice_changes_nothing(last: Evidence) -> None:
     for original, later in combinations_with_replacement(range(len(evidence)), 2):
         repeated = [*evidence[: later + 1], evidence[original], *evidence[later + 1 :]]
         assert read_facts(Case(TERMS, (FILE,), repeated), FILE) == facts
+
+
+def test_only_a_try_without_a_result_is_pending() -> None:
+    ended: list[Evidence] = [intent(1), result(1, Reply.NO_RESPONSE)]
+
+    assert list_pending_files(ended) == []
+    assert list_pending_files([*ended, intent(2)]) == list(intent(2).files)
 
 
 def test_result_counts_although_a_rewind_has_lost_its_intent() -> None:
