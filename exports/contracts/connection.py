@@ -32,6 +32,8 @@ class ProofTerms:
     control_files: tuple[ControlFile, ...] = ()
     uses_temporary_files: bool = False
     """A failed delivery may leave contacts behind at the partner."""
+    writes_directly: bool = False
+    """An interrupted delivery can leave a part of a file under its final name."""
     can_fence: bool = False
     """A later attempt can keep an interrupted one from publishing, by removing its temporary files."""
     can_check_files: bool = False

@@ -8,9 +8,14 @@ from typing import assert_never
 
 from exports.contracts.connection import ProofTerms
 from exports.contracts.delivery import ControlContent
-from exports.delivery.evidence import AboutToPublish, Binding, LaterCheck, PartnerStatement, Published
-from exports.delivery.facts import Case, ExpectedFile, find_acknowledgments
-from exports.delivery.proof_rules import Conclusion, evaluate_file
+from exports.delivery.evidence import AboutToPublish, LaterCheck, PartnerStatement, Published
+from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.proof_rules import (
+    find_unsent_control_file,
+    has_data_file_arrived,
+    is_acknowledged,
+    is_proved,
+)
 from exports.delivery.statements import find_differences
 
 
@@ -42,16 +47,18 @@ def are_control_files_in_doubt(case: Case | None) -> bool:
     """Return whether only the partner can tell that a delivery's control files have arrived.
 
     A saved yes does not settle that, even with a checksum, because it may come from a list that named only the data
-    file. An acknowledgment does, because their system has then taken the delivery.
+    file. An acknowledgment does, provided that the control files went.
     """
-    if case is None or any(response.accepted for response in find_acknowledgments(case, Binding.ATTEMPT)):
+    if case is None:
         return False
+    if is_acknowledged(case):
+        return find_unsent_control_file(case) is not None
     return not are_control_files_proved(case)
 
 
 def are_control_files_proved(case: Case) -> bool:
     _data_file, *control_files = case.files
-    return all(evaluate_file(case, file).conclusion is Conclusion.COMPLETED for file in control_files)
+    return all(is_proved(case, file) for file in control_files)
 
 
 def are_control_files_missing(case: Case | None) -> bool:
@@ -71,3 +78,8 @@ def are_control_files_missing(case: Case | None) -> bool:
         if isinstance(record, PartnerStatement):
             return record.lacks_control_files and not find_differences(record, case.files[0])
     return False
+
+
+def is_beyond_repair(case: Case) -> bool:
+    """Return whether a control file is unproved, and no report of the partner's would have it delivered."""
+    return not are_control_files_proved(case) and (case.is_superseded or not has_data_file_arrived(case))

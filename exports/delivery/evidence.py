@@ -93,6 +93,10 @@ class StatResult(EvidenceRecord):
     is_file: bool = True
     text: Text = ""
 
+    @property
+    def is_conclusive(self) -> bool:
+        return self.found in (Found.PRESENT, Found.ABSENT)
+
 
 class ServerResponse(EvidenceRecord):
     reply: Reply

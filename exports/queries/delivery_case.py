@@ -22,6 +22,7 @@ from exports.delivery.evidence import (
     decode,
 )
 from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.partial_files import find_partial_file
 from exports.models import (
     AuthorizedFile,
     CancellationRequest,
@@ -167,8 +168,12 @@ def build_case(job: ExportJob, terms: ProofTerms, file: ExpectedFile, evidence: 
         evidence=evidence,
         original=original_file,
         original_acknowledged=original_acknowledged,
-        may_overwrite=job.overwrite_agreement_ref is not None or terms.overwrites,
+        may_overwrite=may_overwrite(job, terms),
     )
+
+
+def may_overwrite(job: ExportJob, terms: ProofTerms) -> bool:
+    return job.overwrite_agreement_ref is not None or terms.overwrites
 
 
 def add_earlier_files(job: ExportJob, case: Case) -> Case:
@@ -190,7 +195,12 @@ def add_earlier_files(job: ExportJob, case: Case) -> Case:
         if isinstance(record, AboutToPublish):
             stale_responses = frozenset(record.existing_responses)
             break
-    return replace(case, earlier_files=_read_expected_files(earlier_jobs), stale_responses=stale_responses)
+    return replace(
+        case,
+        earlier_files=_read_expected_files(earlier_jobs),
+        is_earlier_file_partial=any(map(find_partial_file, load_cases(list(earlier_jobs)).values())),
+        stale_responses=stale_responses,
+    )
 
 
 def _read_expected_files(jobs: Iterable[ExportJob]) -> tuple[ExpectedFile, ...]:

@@ -15,7 +15,7 @@ from exports.delivery.evidence import (
     StatResult,
 )
 from exports.delivery.facts import Case, ExpectedFile
-from exports.delivery.proof_rules import Evaluator, Verdict, evaluate, find_obstacle
+from exports.delivery.proof_rules import Evaluator, Verdict, evaluate, find_obstacle, shows_original_file
 from exports.files.spool import ExportFile
 from exports.queries.delivery_case import add_earlier_files, build_case
 from exports.states import PublishingResult
@@ -86,7 +86,9 @@ class DeliveryLog:
         """
         reason = find_obstacle(self.case, observed)
         if reason is NotPublishedReason.ORIGINAL_DELIVERED:
-            self._recorder.append_to_original(FoundByReplacement(files=observed))
+            # The acknowledgment of a part stops a replacement too, but does not show that the file arrived.
+            if shows_original_file(self.case, observed) or not self.case.is_earlier_file_partial:
+                self._recorder.append_to_original(FoundByReplacement(files=observed))
         elif reason is NotPublishedReason.NAME_TAKEN:
             self.record(NameTaken(files=observed))
         return reason

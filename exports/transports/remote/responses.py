@@ -45,6 +45,11 @@ def inspect_response(session: RemoteSession, file: ResponseFile) -> StatResult:
     return result.model_copy(update={"sha256": hashlib.sha256(content).hexdigest()})
 
 
+def is_folder_yet_to_be_created(session: RemoteSession, folder: str) -> bool:
+    """Return whether only a response's own folder is missing. A partner may create it with its first response."""
+    return session.lacks_folder(folder) and not session.lacks_folder("")
+
+
 def find_earlier_acknowledgment(session: RemoteSession, terms: RemoteTerms, case: Case) -> Acknowledged | None:
     """Look for the acknowledgment of a file that a replacement would repeat (invariant I8).
 

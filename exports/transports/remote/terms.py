@@ -115,7 +115,7 @@ class FolderTerms(Terms):
     acknowledgment_hours: Annotated[int, Applies.when("acknowledgment_name", "rejection_name")] = Field(
         24, ge=1, le=720, title="Acknowledgment deadline (hours)"
     )
-    """How long the partner may take to acknowledge a file."""
+    """How long we look for an acknowledgment or a rejection. Nobody is told if no acknowledgment comes."""
     acknowledgment_completes: Annotated[bool, Applies.when("acknowledgment_name")] = Field(
         default=False, title="Acknowledgments reconcile unknown outcomes"
     )

@@ -22,7 +22,13 @@ from exports.delivery.tries import list_pending_files
 from exports.transports.sftp.final_names import NOT_OBSERVED, NOT_SENT
 from exports.transports.sftp.new_files import is_retryable_refusal, is_unrenamed, pace_tries, retry_refused
 from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.temporary_files import File, list_local_files, make_temporary_name
+from exports.transports.sftp.temporary_files import (
+    File,
+    find_damage,
+    list_local_files,
+    make_temporary_name,
+    recheck_upload,
+)
 from exports.transports.sftp.terms import Publishing, SftpTerms
 
 
@@ -57,10 +63,13 @@ def deliver_missing_files(
         if terms.publishing is Publishing.RENAME:
             upload = _upload(session, terms, file, attempt_id)
             if upload.reply is not Reply.ACCEPTED:
-                yield Interrupted(step="write", text=f"{file.expected.name} could not be uploaded: {upload.text}")
+                yield Interrupted(step="write", text=f"We could not upload {file.expected.name}: {upload.text}")
                 return
 
-        for _ in pace_tries():
+        for retries in pace_tries():
+            if retries and not _is_intact(session, terms, file):
+                yield Interrupted(step="check", text=f"Our upload of {file.expected.name} may no longer be intact.")
+                return
             intent = _build_intent(session, file, before)
             response = _publish(session, terms, case, file) if record_intent(intent) else NOT_SENT
             result = _observe(session, terms, file, response)
@@ -77,6 +86,12 @@ def _upload(session: SftpSession, terms: SftpTerms, file: File, attempt_id: UUID
     number = 1_000 + secrets.randbelow(1_000_000)
     file.temporary = make_temporary_name(terms, file.expected.name, attempt_id, number)
     return _put(session, file, file.temporary, terms.temporary_folder)
+
+
+def _is_intact(session: SftpSession, terms: SftpTerms, file: File) -> bool:
+    observed = session.stat_many([file.temporary], terms.temporary_folder)[file.temporary]
+    recheck_upload(session, file, observed, terms.temporary_folder)
+    return observed.is_conclusive and not find_damage([file])
 
 
 def _build_intent(session: SftpSession, file: File, before: StatResult) -> AboutToPublish:

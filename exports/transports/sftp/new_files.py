@@ -51,12 +51,12 @@ def is_unrenamed(*, final: StatResult, temporary: StatResult) -> bool:
     return final.found is Found.ABSENT and temporary.found is Found.PRESENT
 
 
-def pace_tries() -> Iterator[None]:
-    """Yield for a first try, and then for each retry after the pause that a delivery would make."""
-    yield
+def pace_tries() -> Iterator[int]:
+    """Yield 0 for a first try, and then the number of each retry after the pause that a delivery would make."""
+    yield 0
     for retries in range(MAX_RETRIES):
         time.sleep(get_backoff(retries))
-        yield
+        yield retries + 1
 
 
 def retry_refused(request: Callable[[], ServerResponse], only_if: Callable[[], bool] = lambda: True) -> ServerResponse:

@@ -188,6 +188,7 @@ class SftpTerms(PublishingTerms, ServerTerms, RemoteTerms):
             super().get_proof_terms(file_name),
             proofs=_PROOFS,
             uses_temporary_files=renames,
+            writes_directly=not renames,
             can_fence=renames and self.may_remove,
             can_check_files=self.can_check_files,
             forbids_overwriting=not self.can_check_files,

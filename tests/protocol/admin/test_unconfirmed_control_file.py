@@ -7,7 +7,7 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
 from exports.admin.exports.urls import export_url
-from exports.delivery.evidence import Reply
+from exports.delivery.evidence import Found, Published, PublishedFile, Reply, ServerResponse, StatResult
 from exports.models import ExportJob, Tenant
 from exports.states import Status
 from reconciliation.polling import poll_due_destinations
@@ -118,7 +118,18 @@ def test_pages_say_that_the_control_file_was_delivered_since(
         assert "is missing" not in banner
 
 
-def test_acknowledgment_leaves_nothing_to_ask(staff: RoleClient, job: ExportJob) -> None:
+def test_acknowledgment_does_not_vouch_for_a_control_file_that_never_went(staff: RoleClient, job: ExportJob) -> None:
+    situations.save_acknowledgment(job)
+
+    assert "If they have its control file too, mark it as delivered." in fetch_banner(staff, job)
+    assert read_choice(staff.get(export_url(job.id, "reconcile")), "none").button == "Save the answer"
+
+
+def test_acknowledgment_leaves_nothing_to_ask_if_the_control_file_went(staff: RoleClient, job: ExportJob) -> None:
+    gone = StatResult(found=Found.ABSENT)
+    response = ServerResponse(reply=Reply.NO_RESPONSE)
+    result = PublishedFile(final=f"{job.expected_file_name}.fin", response=response, after=gone, temporary=gone)
+    transitions.append_evidence(job, Published(files=(result,)))
     situations.save_acknowledgment(job)
 
     assert "Their answer is saved, so mark it as delivered." in fetch_banner(staff, job)

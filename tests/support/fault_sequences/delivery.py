@@ -1,4 +1,4 @@
-"""Runs one delivery, its recovery and its repairs under a sequence of faults, and judges it after every step."""
+"""Runs one delivery, its recovery, polls and repairs under a sequence of faults, and judges it after every step."""
 
 import hashlib
 import io
@@ -14,29 +14,40 @@ from django.db import OperationalError
 
 from exports.choices import HoldCause
 from exports.delivery.control_files import are_control_files_missing, list_files, render_control_file
-from exports.delivery.evidence import AboutToPublish, Found, LaterCheck, PartnerStatement, StatResult, encode
+from exports.delivery.evidence import (
+    AboutToPublish,
+    Acknowledged,
+    Found,
+    LaterCheck,
+    PartnerStatement,
+    StatResult,
+    encode,
+)
 from exports.delivery.facts import Case, ExpectedFile
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion, Evaluator, evaluate, find_missing_files
 from exports.errors import BuildInterruptedError, PartnerUnavailableError
 from exports.states import Status
 from exports.transports.base import get_transport
+from exports.transports.remote import acknowledgments
+from exports.transports.remote.terms import get_terms
 from exports.transports.s3 import abandoned_uploads
 from exports.transports.sftp.client.upload import WRITE_BYTES
 from exports.worker.attempt import Attempt
 from exports.worker.writes import AttemptWrites
 from tests.support.fault_sequences.database import RETRY_SECONDS, Database
-from tests.support.fault_sequences.partner import READS, MemoryS3, MemorySftp, Partner
+from tests.support.fault_sequences.partner import READS, Habit, MemoryS3, MemorySftp, Partner
 from tests.support.fault_sequences.scenarios import Scenario
 from tests.support.fault_sequences.script import Clock, Fault, Faults, Script
 
 MAX_POLLS = 3
+_NOW = datetime.now(UTC)
 _ID = UUID(int=1)
 _CONTENT = b"x" * (WRITE_BYTES + 1)  # Two blocks, so that a file can be partial.
 _SHA256 = hashlib.sha256(_CONTENT)
 _DATA = ExpectedFile("people.csv", len(_CONTENT), _SHA256.hexdigest())
 _FILE: Any = SimpleNamespace(bytes=_DATA.size, sha256=_SHA256.digest(), rows=1, open=lambda: io.BytesIO(_CONTENT))
 _REPORT = PartnerStatement(
-    received=True, lacks_control_files=True, reference="T-1", observed_by="user:rosa", observed_at=datetime.now(UTC)
+    received=True, lacks_control_files=True, reference="T-1", observed_by="user:rosa", observed_at=_NOW
 )
 
 
@@ -71,16 +82,20 @@ class Delivery:
             self._contents[control.get_name(_DATA.name)] = render_control_file(control.content, _DATA)
 
         self.script = Script(faults, self._between_steps)
-        self.partner = Partner(scenario.habit, list(self._contents), self.script)
+        responses = get_terms(self._contract).list_responses(_DATA.name)
+        response = next((file.name for file in responses if not file.disappears), None)
+        self.partner = Partner(scenario.habit, list(self._contents), response, self.script)
         if self._terms.overwrites:
             self.partner.folder[_DATA.name] = bytearray(b"y" * _DATA.size)
         self.database = Database(self.script, clock, self.partner.end_try)
         self.bucket = MemoryS3(self.partner, self._check_that_a_fence_would_wait)
         self._connections: list[MemorySftp] = []
         self._clock = clock
-        self._transport = get_transport(self._contract, self._job)
+        self._transport: Any = get_transport(self._contract, self._job)
         self._request_shutdown: Callable[[], None] | None = None
         self._is_worker_running = False
+        self._earlier_uploads: list[str] = []
+        self._are_responses_read = False
         self._is_dead = False
         self._may_be_replaced = False
         self._judged_state: object = None
@@ -100,6 +115,7 @@ class Delivery:
             id=_ID,
             tenant_id=_ID,
             status=status,
+            delivery_authorized_at=_NOW,
             replaces_job_id=None,
             overwrite_agreement_ref=None,
             get_attempt_id=lambda: _ID,
@@ -112,11 +128,15 @@ class Delivery:
     def run(self) -> None:
         self._run_process(self._work, is_worker=True)
         self._recover()
+        if self.partner.habit is Habit.COLLECTS_LATER:
+            self.partner.collect_all()
+        self._await_responses()
         # A `Running` export is queued again, and has sent nothing.
         self.needs_person |= self.database.status not in (Status.COMPLETED, Status.RUNNING)
         self._repair()
         self.database.commit_delayed_writes()
         self._judge()
+        self._judge_rejection()
 
     # The processes
 
@@ -124,6 +144,7 @@ class Delivery:
         """Run `work` to its end or its death. If it interrupts the worker, that continues afterwards."""
         was_worker_running = self._is_worker_running
         earlier_connections = len(self._connections)
+        self._earlier_uploads = self.partner.list_uploads()
         self._is_worker_running = is_worker
         with suppress(_ProcessDied, PartnerUnavailableError, BuildInterruptedError, OperationalError):
             work()
@@ -165,6 +186,22 @@ class Delivery:
             conclusion = evaluate(self.case, Evaluator.RECOVERY).conclusion
             self.database.status = STATUS_BY_CONCLUSION.get(conclusion, Status.OUTCOME_UNKNOWN)
 
+    def _await_responses(self) -> None:
+        """Poll as after the deadline: only until one poll says that it has missed nothing."""
+        if self._terms.response_hours is None or self.database.status not in (Status.COMPLETED, Status.OUTCOME_UNKNOWN):
+            return
+        for _ in range(len(self.script.faults) + 1):
+            if not self._are_responses_read:
+                self._run_process(self._read_responses)
+        if evaluate(self.case, Evaluator.ACKNOWLEDGER).conclusion is Conclusion.COMPLETED:
+            self.database.status = Status.COMPLETED
+
+    def _read_responses(self) -> None:
+        files = acknowledgments._list_awaited(self._job, get_terms(self._contract), self.case, _NOW)
+        awaited = [acknowledgments.AwaitedResponse(self._job, self._contract, self.case, file) for file in files]
+        with closing(self._transport.open_session()) as session:
+            self._are_responses_read = acknowledgments.collect_responses(session, awaited)
+
     def _repair(self) -> None:
         """Poll a few times. Before each poll, the partner reports missing control files if that is true."""
         if self.database.status is not Status.OUTCOME_UNKNOWN:
@@ -183,6 +220,8 @@ class Delivery:
         if step in READS:  # They change nothing, so an interruption before the next step covers this one.
             return
 
+        if step == "store published":  # A try has ended.
+            self._expose_uploads_to_damage()
         if self.database.has_delayed_writes and self.script.choose(f"before {step}", [Fault.DELAY_ENDS]):
             self.database.commit_delayed_writes()
         match self.script.choose(f"before {step}", self._list_interruptions(step)):
@@ -197,6 +236,12 @@ class Delivery:
             case Fault.SHUTDOWN if self._request_shutdown:
                 self._request_shutdown()
         self._judge()
+
+    def _expose_uploads_to_damage(self) -> None:
+        """Spare those of a frozen process, which may be past their last check."""
+        for upload in self.partner.list_uploads():
+            if upload not in self._earlier_uploads:
+                self.partner.expose_to_damage(upload)
 
     def _list_interruptions(self, step: str) -> list[Fault]:
         interruptions = [Fault.CRASH]
@@ -224,6 +269,9 @@ class Delivery:
     def _judge_arrivals(self) -> None:
         arrived = [arrival.name for arrival in self.partner.arrivals]
         self._require(arrived.count(_DATA.name) <= 1, "the data file arrived twice")
+        if self._terms.uses_temporary_files:
+            complete = sum(map(self._count_complete, self._contents))
+            self._require(complete == len(arrived), "a damaged upload was published")
         for previous, name in pairwise(self.partner.final_names):
             self._require(self._count_complete(name) <= 1, "a control file arrived twice")
             self._require(name not in arrived or self._count_complete(previous) > 0, "a control file came too early")
@@ -247,6 +295,11 @@ class Delivery:
             self._require(not self.partner.arrivals, "a file arrived, although it was proved not sent")
             # Once the attempt has ended, someone may act on the proof. So it must stay true.
             self._may_be_replaced = self._has_ended
+
+    def _judge_rejection(self) -> None:
+        was_rejected = self._terms.may_reject and self.partner.response in self.partner.folder
+        is_stored = any(isinstance(record, Acknowledged) and not record.accepted for record in self.database.evidence)
+        self._require(is_stored == was_rejected, "a rejection was lost or invented")
 
     def _check_that_a_fence_would_wait(self) -> None:
         would_wait = abandoned_uploads._may_be_completing(tuple(self.database.evidence))

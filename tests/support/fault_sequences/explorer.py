@@ -10,7 +10,7 @@ import pytest
 
 from exports.database import lost_response
 from exports.support.stop_signal import StopSignal
-from exports.transports.remote import file_checks, retries
+from exports.transports.remote import acknowledgments, file_checks, retries
 from exports.transports.s3 import delivery as s3_delivery
 from exports.transports.s3 import transport as s3_transport
 from exports.transports.s3.bucket import Bucket
@@ -88,6 +88,8 @@ class Explorer:
         monkeypatch.setattr(writes, "ExportJob", self._model)
         monkeypatch.setattr(writes, "ExportAttemptEvent", self._model)
         monkeypatch.setattr(file_checks, "ExportAttemptEvent", self._model)
+        monkeypatch.setattr(acknowledgments, "ExportAttemptEvent", self._model)
+        monkeypatch.setattr(acknowledgments, "_find_other_candidates", lambda _awaited: [])
         monkeypatch.setattr(file_checks, "load_case", lambda _job: self._delivery.case)
         monkeypatch.setattr(file_checks, "find_standing_cancellations", lambda _job: SimpleNamespace(exists=bool))
         monkeypatch.setattr(lost_response, "end_session", lambda *_: self._delivery.database.end_session())

@@ -25,6 +25,8 @@ _LASTING = (Fault.REFUSED_FOR_A_TRY, Fault.REFUSED_FOR_GOOD)
 class Habit(Enum):
     KEEPS = "keeps"
     COLLECTS = "collects"
+    COLLECTS_LATER = "later"
+    """It collects whatever it finds, but only after the worker and recovery have looked."""
     AWAITS_CONTROL_FILE = "awaits"
     """It collects all files together, as soon as the last control file is there."""
 
@@ -37,8 +39,10 @@ class Arrival(NamedTuple):
 class Partner:
     """`arrivals` has every file that we have put under one of the `final_names`, even a collected or partial one."""
 
-    def __init__(self, habit: Habit, final_names: Sequence[str], script: Script) -> None:
+    def __init__(self, habit: Habit, final_names: Sequence[str], response: str | None, script: Script) -> None:
         self.habit = habit
+        self.response = response
+        """The name of the file that it writes whenever it collects a data file, even a part of one."""
         self.final_names = final_names
         self.script = script
         self.folder: dict[str, bytearray] = {}
@@ -86,10 +90,30 @@ class Partner:
     def collect(self, name: str) -> None:
         """React to a file that has just been renamed, closed or completed."""
         if self.habit is Habit.COLLECTS and name in self.final_names:
-            self.folder.pop(name, None)
+            self._take(name)
         elif self.habit is Habit.AWAITS_CONTROL_FILE and name == self.final_names[-1]:
-            for final_name in self.final_names:
-                self.folder.pop(final_name, None)
+            self.collect_all()
+
+    def collect_all(self) -> None:
+        for name in self.final_names:
+            self._take(name)
+
+    def _take(self, name: str) -> None:
+        content = self.folder.pop(name, None)
+        if content is not None and name == self.final_names[0] and self.response:
+            self.folder[self.response] = bytearray()
+
+    def list_uploads(self) -> list[str]:
+        return [name for name in self.folder if name not in (*self.final_names, self.response)]
+
+    def expose_to_damage(self, upload: str) -> None:
+        """Let a power cut or a virus scanner have its chance at a temporary file."""
+        content = self.folder[upload]
+        match self.script.choose(f"upload {upload}", [Fault.DELETED, Fault.SHORTENED] if content else [Fault.DELETED]):
+            case Fault.DELETED:
+                del self.folder[upload]
+            case Fault.SHORTENED:
+                self.folder[upload] = content[: len(content) // 2]
 
 
 class _Response(NamedTuple):

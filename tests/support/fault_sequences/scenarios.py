@@ -25,6 +25,9 @@ _TERMS: dict[str, dict[str, Any]] = {
     "hidden": {"existence_check": "not_allowed", "accepted_is_delivered": True},
     "blind": {"is_write_only": True},
     "overwrite": {"file_name": "people.csv", "if_name_taken": "overwrite", "overwrite_agreement": "T-1"},
+    "ok": {"acknowledgment_name": "{name}.ok", "acknowledgment_completes": True},
+    "removal": {"acknowledgment_name": "{name}", "acknowledged_by": "disappears", "acknowledgment_completes": True},
+    "rejection": {"rejection_name": "{name}.rej"},
 }
 
 NAMES = (
@@ -46,6 +49,13 @@ NAMES = (
     "s3-overwrite-keeps",
     "s3-control-keeps",
     "s3-controls-blind-collects",
+    "rename-control-ok-collects",
+    "rename-overwrite-removal-later",
+    "rename-rejection-collects",
+    "direct-ok-later",
+    "direct-control-ok-collects",
+    "direct-overwrite-removal-later",
+    "s3-control-ok-collects",
 )
 """Each name lists keys of `_TERMS`, and ends with the partner's habit."""
 

@@ -12,6 +12,8 @@ class Fault(Enum):
     ERROR_DESPITE_EFFECT = "takes effect, but reports an error"
     COPIED = "copies the file, and then reports an error"
     QUARANTINED = "is refused, because a virus scanner has removed the file"
+    SHORTENED = "loses its second half"
+    DELETED = "is deleted"
     LOST_REQUEST = "is lost before its effect"
     LOST_RESPONSE = "is lost after its effect"
     OUTAGE = "meets an outage that outlasts its retries"

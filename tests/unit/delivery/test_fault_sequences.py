@@ -5,6 +5,7 @@ from collections.abc import Iterable
 
 import pytest
 
+from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.states import Status
 from tests.support.fault_sequences.delivery import Delivery
 from tests.support.fault_sequences.explorer import Explorer
@@ -71,3 +72,87 @@ def test_passing_fault_needs_nobody(
         for fault in passing_faults.get(action, ()):
             delivery = explorer.run({number: fault})
             assert not delivery.needs_person, delivery.script.describe()
+
+
+def run_with(explorer: Explorer, *faults: tuple[str, Fault]) -> Delivery:
+    """Inject each fault at the next step whose name starts with the given text."""
+    delivery = explorer.run({})
+    for start, fault in faults:
+        script = delivery.script
+        later = range(max(script.faults, default=-1) + 1, len(script.steps))
+        number = next(number for number in later if script.steps[number].name.startswith(start))
+        delivery = explorer.run(script.faults | {number: fault})
+    return delivery
+
+
+@pytest.mark.parametrize(
+    ("scenario", "step", "fault"),
+    [
+        ("rename-control-pickup-collects", "rename people.csv.fin", Fault.LOST_REQUEST),
+        ("rename-control-ok-collects", "rename people.csv", Fault.LOST_RESPONSE),
+        ("direct-controls-keeps", "create people.csv.sha256", Fault.LOST_REQUEST),
+        ("s3-control-keeps", "complete_multipart_upload people.csv.fin", Fault.LOST_REQUEST),
+        ("s3-control-ok-collects", "complete_multipart_upload people.csv", Fault.LOST_RESPONSE),
+    ],
+)
+def test_repair_completes_the_delivery(scenario: str, step: str, fault: Fault, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The guarantees would also hold if no repair sent anything."""
+    delivery = run_with(Explorer(scenario, monkeypatch), (step, fault))
+
+    assert delivery.needs_person
+    assert [arrival.name for arrival in delivery.partner.arrivals] == delivery.partner.final_names
+    assert evaluate(delivery.case, Evaluator.USER).conclusion is Conclusion.COMPLETED
+
+
+@pytest.mark.parametrize(
+    ("scenario", "step"),
+    [
+        ("direct-ok-later", "close"),
+        ("rename-overwrite-removal-later", "rename"),
+        ("rename-control-ok-collects", "rename people.csv.fin"),
+    ],
+)
+def test_acknowledgment_makes_up_for_a_lost_response(scenario: str, step: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    delivery = run_with(Explorer(scenario, monkeypatch), (step, Fault.LOST_RESPONSE))
+
+    assert not delivery.needs_person
+
+
+FOUND_SEQUENCES = {
+    "gap": ("direct-ok-later", [("write", Fault.REFUSED)]),
+    "hidden refusal": ("direct-ok-later", [("write", Fault.REFUSED), ("write", Fault.LOST_RESPONSE)]),
+    "unrecorded gap": ("direct-ok-later", [("write", Fault.REFUSED), ("before store published", Fault.CRASH)]),
+    "deleted overwrite": (
+        "rename-overwrite-removal-later",
+        [("rename", Fault.LOST_REQUEST), ("upload", Fault.DELETED)],
+    ),
+    "unchecked damage": (
+        "rename-keeps",
+        [("rename", Fault.REFUSED), ("upload", Fault.SHORTENED), ("stat", Fault.REFUSED)],
+    ),
+    "damage that only reading shows": (
+        "rename-read-pickup-collects",
+        [("stat", Fault.REFUSED_FOR_GOOD), ("rename", Fault.REFUSED), ("upload", Fault.SHORTENED)],
+    ),
+    "damaged repair": (
+        "rename-controls-pickup-collects",
+        [("rename people.csv.sha256", Fault.LOST_REQUEST), ("rename", Fault.REFUSED), ("upload", Fault.SHORTENED)],
+    ),
+}
+
+
+@pytest.mark.parametrize("name", FOUND_SEQUENCES)
+def test_guarantees_survive_a_sequence_that_a_sample_could_miss(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    scenario, faults = FOUND_SEQUENCES[name]
+
+    check([run_with(Explorer(scenario, monkeypatch), *faults)])
+
+
+def test_checks_without_sizes_do_not_show_that_nothing_changed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The server denies every stat, and one reading of the old file. A create then empties that file, and fails."""
+    faults = {0: Fault.REFUSED_FOR_GOOD, 4: Fault.REFUSED, 8: Fault.ERROR_DESPITE_EFFECT}
+
+    delivery = Explorer("direct-read-overwrite-keeps", monkeypatch).run(faults)
+
+    check([delivery])
+    assert [arrival.content for arrival in delivery.partner.arrivals] == [b""]

@@ -119,8 +119,12 @@ class _Window:
         Wait until at most `max_pending` requests are unanswered. Then read any other responses that have
         already arrived.
         """
-        while self._pending > max_pending or (self._pending and self._channel.has_response):
-            self._channel.receive_response()
+        try:
+            while self._pending > max_pending or (self._pending and self._channel.has_response):
+                self._channel.receive_response()
+        except ConnectionLostError:
+            if self._first_error is None:  # A refusal must not be hidden, because it can leave a gap.
+                raise
         if self._first_error is not None:
             raise self._first_error
         if self._confirmed - self._reported >= PROGRESS_BYTES:

@@ -1,0 +1,97 @@
+"""Summarizes what is known about an unconfirmed direct write, of which the partner may have only a part."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from exports.delivery.evidence import Acknowledged, Found, LaterCheck, PartnerStatement, Published, StatResult
+from exports.delivery.facts import Case, ExpectedFile, is_same_file
+from exports.delivery.proof_rules import Conclusion, evaluate_files, may_be_cut_short, may_have_gap
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PartialFile:
+    """A data file that may be incomplete at the partner.
+
+    Attributes:
+        seen_size: The bytes that we last saw under its name, if they were too few.
+        may_have_gap: Whether the server refused a request, so that even the right size would not settle it.
+        is_acknowledged: Whether the partner has acknowledged a file of its name, and so may have loaded it.
+        is_reported: Whether the size or checksum that the partner has given shows that their copy is incomplete.
+    """
+
+    sent: ExpectedFile
+    seen_size: int | None
+    may_have_gap: bool
+    is_acknowledged: bool
+    is_reported: bool
+
+    @property
+    def has_reached_partner(self) -> bool:
+        return self.is_acknowledged or self.is_reported
+
+    @property
+    def warning(self) -> str:
+        if self.is_reported:
+            return "Their copy is incomplete."
+        if self.seen_size is None:
+            return f"The file may be incomplete: it should have {self.sent.size:,} bytes."
+        return f"The file may be incomplete: we saw {self.seen_size:,} of its {self.sent.size:,} bytes in their folder."
+
+    @property
+    def needed_values(self) -> str:
+        """What to ask the partner about their copy."""
+        return "size and SHA-256 checksum" if self.may_have_gap else "size"
+
+    @property
+    def request(self) -> str:
+        return f"Ask for the {self.needed_values} of their copy."
+
+    @property
+    def advice(self) -> str:
+        return self.warning if self.is_reported else f"{self.warning} {self.request}"
+
+
+def find_partial_file(case: Case | None) -> PartialFile | None:
+    """Return None unless a part may have arrived. The partner can end that doubt by describing the whole file."""
+    if case is None or not may_be_cut_short(case):
+        return None
+    if evaluate_files(case).conclusion is not Conclusion.OUTCOME_UNKNOWN:
+        return None
+
+    sent = case.files[0]
+    sizes = [check.size for check in _list_checks(case) if check.size is not None]
+    theirs = _read_their_copy(case)
+    is_reported = is_incomplete_copy(theirs, sent)
+    if not is_reported and is_same_file(theirs, sent, size_identifies=not may_have_gap(case)):
+        return None
+    return PartialFile(
+        sent=sent,
+        seen_size=sizes[-1] if sizes and sizes[-1] < sent.size else None,
+        may_have_gap=may_have_gap(case),
+        is_acknowledged=any(isinstance(record, Acknowledged) and record.accepted for record in case.evidence),
+        is_reported=is_reported,
+    )
+
+
+def is_incomplete_copy(copy: StatResult | PartnerStatement, sent: ExpectedFile) -> bool:
+    """Return whether a copy is too short, or has the right size but other content, as it would with a gap."""
+    if copy.size == sent.size:
+        return copy.sha256 not in (None, sent.sha256)
+    return copy.size is not None and copy.size < sent.size
+
+
+def _list_checks(case: Case) -> Iterator[StatResult]:
+    name = case.files[0].name
+    for record in case.evidence:
+        if isinstance(record, Published):
+            yield from (file.after for file in record.files if file.final == name)
+        elif isinstance(record, LaterCheck) and name in record.files:
+            yield record.files[name]
+
+
+def _read_their_copy(case: Case) -> StatResult:
+    """Return the latest size or checksum that the partner has given. A vaguer answer does not take it back."""
+    for record in reversed(case.evidence):
+        if isinstance(record, PartnerStatement) and (record.size is not None or record.sha256):
+            return StatResult(found=Found.PRESENT, size=record.size, sha256=record.sha256)
+    return StatResult(found=Found.NO_RESPONSE)
