@@ -48,11 +48,19 @@ selected AS (
     SELECT hashtextextended(key, 0) AS key_hash, key, count(*) AS contacts, min(ARRAY[number, row_hash]) AS winner
     FROM ({contacts} OFFSET 0) contact (number, key, row_hash)
     GROUP BY 1, 2),
+files AS MATERIALIZED (
+    -- The partner may have applied a part of a direct write that a person has marked as not delivered.
+    SELECT id, needs_resend,
+           CASE WHEN state = 'Failed' AND (
+                    SELECT bool_or(e.kind = 'Reconciled') AND bool_or(exports_evidence(e.detail) -> 'directly' = 'true')
+                    FROM delta_files d, exports_history(d.job_id, d.attempt_id) e WHERE d.id = f.id)
+                THEN 'InDoubt' ELSE state END AS state
+    FROM exports_delta_files({destination_id}) f),
 baseline AS (
     SELECT DISTINCT ON (r.key_hash, r.key) r.key_hash, r.key, r.contact_id, r.row_hash,
            f.state = 'InDoubt' OR f.needs_resend AS is_in_doubt,
            r.row_hash IS NULL OR f.state = 'InDoubt' AND r.is_addition AS may_be_absent
-    FROM exports_delta_files({destination_id}) f JOIN delta_rows r ON r.file_id = f.id
+    FROM files f JOIN delta_rows r ON r.file_id = f.id
     WHERE f.state IN ('Applied', 'InDoubt')
     ORDER BY r.key_hash, r.key, r.file_id DESC),
 compared AS MATERIALIZED (
