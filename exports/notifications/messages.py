@@ -16,6 +16,7 @@ from exports.notifications.topics import Topic
 from exports.queries.evidence_text import failure_detail, find_cause
 from exports.queries.history import load_history
 from exports.queries.replacement_links import ReplacementLinks, find_replacement_links
+from exports.queries.unfinished_runs import blocks_anniversaries, warn_of_skipped_days
 from exports.states import Status
 from exports.support.printable import make_printable
 
@@ -49,7 +50,7 @@ def summarize_topics(topics: Sequence[Topic], reader: Reader | None) -> list[Sum
     for topic in topics[:MAX_SUMMARIES]:
         names = _list_names(topic, free_names)
         free_names -= len(names)
-        explanation = " ".join(f"{_explain(topic, reader)} {_advise(topic, reader)}".split())
+        explanation = " ".join(f"{_explain(topic, reader)} {_warn(topic)} {_advise(topic, reader)}".split())
         url = _build_url(topic, _choose_page(topic))
         export_url = ""
         if _may_be_first_of_many(topic):
@@ -94,6 +95,15 @@ def _explain(topic: Topic, reader: Reader | None) -> str:
     if len(topic.events) == 1 and latest.job_id and "{failure}" in topic.kind.explanation:
         failure = _describe_failure(latest.job_id, reader)[:MAX_DETAIL_LENGTH]
     return topic.kind.explanation.format(detail=make_printable(latest.detail or "", MAX_DETAIL_LENGTH), failure=failure)
+
+
+def _warn(topic: Topic) -> str:
+    if topic.kind is not FeedKind.GUARDED or topic.is_settled or topic.partner is None:
+        return ""
+    held = ExportJob.objects.filter(
+        destination=topic.partner, id__in=[event.job_id for event in topic.events if event.job_id]
+    )
+    return warn_of_skipped_days(awaits_decision=True) if any(map(blocks_anniversaries, held)) else ""
 
 
 def _describe_failure(job_id: UUID, reader: Reader | None) -> str:
