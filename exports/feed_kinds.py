@@ -115,7 +115,10 @@ class FeedKind(StrEnum):
         "export.RejectedByPartner",
         PROBLEM,
         "Rejected by the partner",
-        "If the partner gets only changes, the next file repeats the rejected ones.",
+        (
+            "If several files had the same name, the partner may mean another one: the export's page says so. "
+            "If the partner gets only changes, the next file repeats the rejected ones."
+        ),
         Duty(("add_exportjob",), "Ask the partner why. Before you start a new export, check that no colleague has."),
     )
     UNREACHABLE = (

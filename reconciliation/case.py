@@ -20,6 +20,7 @@ from exports.delivery.evidence import (
     StatResult,
 )
 from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.partial_files import PartialFile, find_partial_file
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
 from exports.delivery.statements import FileDifference, disputes_delivery, find_current_statement, find_differences
 from exports.models import ExportJob
@@ -100,6 +101,10 @@ class AttemptCase:
         if (delivery := self.answered_delivery) is None:
             return replace(UNPROVEN, reason="The export's contract cannot be read.")
         return evaluate(delivery, Evaluator.USER)
+
+    @cached_property
+    def partial_file(self) -> PartialFile | None:
+        return find_partial_file(self.answered_delivery)
 
     @property
     def proven_status(self) -> Status | None:

@@ -262,6 +262,8 @@ def _find_doubt(answered: AttemptCase, yes: PartnerStatement) -> str:
         return ""
     if may_be_another_exports(answered):
         return SHARED_NAME
+    if part := answered.partial_file:
+        return part.advice
     if not is_confirmed(answered.evidence, answered.sent, answered.other_files):
         return "Another file was reported or seen under this name, or an incomplete one."
     # If not even the right checksum would be proof, something on record speaks against their yes.

@@ -13,6 +13,8 @@ from django.db.models.functions import RowNumber
 from exports.contracts.contract import Contract
 from exports.contracts.versions import prefetch_contracts, read_contract
 from exports.delivery.evidence import Document, Evidence, NameTaken, PartnerStatement, Published, decode
+from exports.delivery.facts import Case
+from exports.delivery.partial_files import PartialFile, find_partial_file
 from exports.delivery.renames import is_rename_refused
 from exports.models import (
     AttemptProgress,
@@ -33,6 +35,7 @@ from exports.models import (
     StoredFile,
     TermsChange,
 )
+from exports.queries.delivery_case import load_case, may_overwrite, read_expected_file
 from exports.sql import execute
 from exports.states import UNFINISHED, CancellationOutcome, EventKind, FailureReason, Status
 
@@ -103,6 +106,21 @@ class History:
     def is_rename_refused(self) -> bool:
         """Whether the server refused every try of the current attempt to give the data file its final name."""
         return is_rename_refused(self.attempt_evidence, self.job.expected_file_name)
+
+    @cached_property
+    def case(self) -> Case | None:
+        return load_case(self.job)
+
+    @cached_property
+    def partial_file(self) -> PartialFile | None:
+        """The data file of an unknown or failed export, if the partner may have only a part of it."""
+        sent = read_expected_file(self.job)
+        if sent is None or self.job.status not in {Status.OUTCOME_UNKNOWN, Status.FAILED} or self.contract is None:
+            return None
+        # Lists ask this too, and `case` would take queries.
+        terms = self.contract.proof
+        case = Case(terms, (sent,), self.attempt_evidence, may_overwrite=may_overwrite(self.job, terms))
+        return find_partial_file(case)
 
     @property
     def late_events(self) -> list[ExportAttemptEvent]:

@@ -229,18 +229,25 @@ class AnswerForm(ActionForm):
         return self.may_decide and is_failed and self.choices[ArrivalAnswer.RECEIVED].outcome is None
 
     @property
+    def asks_for_values(self) -> bool:
+        return self.needs_values or self.case.history.partial_file is not None
+
+    @property
     def shows_comparison(self) -> bool:
-        return self.needs_values or any(self[name].value() for name in COMPARED)
+        return self.asks_for_values or any(self[name].value() for name in COMPARED)
 
     @property
     def proof_hint(self) -> str:
         case = self.choices[ArrivalAnswer.RECEIVED].case
         if case.proven_status is Status.COMPLETED:
             return "With this answer, our records prove that it arrived."
-        return "" if self.needs_values else explain_needed_proof(case)
+        return "" if self.asks_for_values else explain_needed_proof(case)
 
     @property
     def shows_other_decisions(self) -> bool:
+        part = self.case.history.partial_file
+        if part and part.is_reported and self.other_outcomes:
+            return True
         return bool(self["resolution"].value() or self["reason"].value())
 
     @property

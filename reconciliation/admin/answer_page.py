@@ -128,6 +128,10 @@ class AnswerPage(ExportAction):
             yield ONLY_DATA_FILE if case.proves_only_data_file else proof
         elif is_unknown and not news and case.verdict.reason != UNPROVEN.reason:
             yield case.verdict.reason
+        if part := self.history.partial_file:
+            yield part.warning
+        if is_unknown and self.situation.lacks_control_file_for_good:
+            yield "We can no longer deliver the control file. The export's page says what to do instead."
         yield from describe_name_conflict(self.situation)
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:

@@ -10,7 +10,12 @@ from exports.admin.base.access import may
 from exports.admin.base.colleagues import advise, name_colleagues
 from exports.admin.exports.partner_message import describe_sending_time
 from exports.delivery.control_files import are_control_files_missing
-from exports.delivery.proof_rules import UNPROVEN, Conclusion, evaluate_file, find_missing_files
+from exports.delivery.proof_rules import (
+    PART_ACKNOWLEDGED,
+    UNPROVEN,
+    find_missing_files,
+    has_data_file_arrived,
+)
 from exports.delivery.statements import find_current_statement
 from exports.models import ExportJob
 from exports.queries.delivery_case import find_standing_cancellations
@@ -129,6 +134,11 @@ def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None, w
 
 
 def _list_consequences_of_failure(answer: str, case: AttemptCase, who_decides: str) -> Iterator[str]:
+    part = case.partial_file
+    if part and part.has_reached_partner:
+        yield "Nothing is sent again by itself. The export's page then says how they get the whole list."
+        return
+
     if case.may_be_replaced:
         yield who_decides
     elif case.history.replacement is None:
@@ -153,7 +163,7 @@ def _say_whether_control_file_follows(case: AttemptCase) -> str:
         is_mistake = case.history.is_mistake_report(request)
         deed = "reported this export as a mistake" if is_mistake else "tried to cancel this export"
         return f"{withheld}: {format_actor(request.requested_by)} {deed}."
-    if evaluate_file(delivery, delivery.files[0]).conclusion is not Conclusion.COMPLETED:
+    if not has_data_file_arrived(delivery):
         then = "If we see the data file there later, save this answer again."
         if not delivery.terms.can_check_files:
             then = "If they can use the data file without it, open “Decide otherwise”, and mark it as delivered."
@@ -167,6 +177,12 @@ def _list_warnings(answer: str, case: AttemptCase, outcome: Status | None, *, ma
     if answer in HAS_FILE and case.is_yes_about_earlier_file:
         yield "They probably have the earlier file, so their yes does not mark this replacement as delivered."
         yield from (difference.text for difference in case.differences)
+    elif answer in HAS_FILE and case.partial_file and case.partial_file.is_reported and case.differences:
+        yield case.partial_file.warning
+        yield from (difference.text for difference in case.differences)
+        if may_decide and case.job.status != Status.FAILED:
+            yield "Check what you entered. If it is right, ask them not to use it."
+            yield "Then mark it as not delivered, under “Decide otherwise”."
     elif answer in HAS_FILE and case.differences:
         yield "This is not the file that we sent."
         yield from (difference.text for difference in case.differences)
@@ -178,7 +194,7 @@ def _list_warnings(answer: str, case: AttemptCase, outcome: Status | None, *, ma
 
 
 def _list_doubts_about_yes(case: AttemptCase, outcome: Status | None, *, may_decide: bool) -> Iterator[str]:
-    if case.verdict.reason != UNPROVEN.reason:
+    if case.verdict.reason not in {UNPROVEN.reason, PART_ACKNOWLEDGED}:
         yield case.verdict.reason
     # A correction has ruled this out.
     if case.job.status == Status.OUTCOME_UNKNOWN and case.shares_its_name:
@@ -186,9 +202,13 @@ def _list_doubts_about_yes(case: AttemptCase, outcome: Status | None, *, may_dec
 
     if case.accepts_unproved_answer and not is_confirmed(case.evidence, case.sent, case.other_files):
         yield _describe_other_file(case)
+    elif case.accepts_unproved_answer and case.partial_file:
+        yield case.partial_file.advice
     elif outcome is None and may_decide:
         needed_proof = explain_needed_proof(case) or "No answer can prove that this export's file arrived."
         yield f"For this export, their yes is not enough. {needed_proof}"
+    if case.partial_file and outcome is Status.COMPLETED:
+        yield "If you mark a part as delivered, nobody sends the rest."
 
 
 def _describe_other_file(case: AttemptCase) -> str:

@@ -70,7 +70,8 @@ class ReplyForm(ActionForm):
         self.rows: dict[UUID, AnswerRow] = {}
         for position, history in enumerate(self.asked):
             if position < MAX_ROWS or history.job.id in shown:
-                file = describe_file(history)
+                part = history.partial_file
+                file = describe_file(history, f"{part.advice} Open this export to record that." if part else "")
                 name = _name_field(history.job.id)
                 self.fields[name] = radio_choice(f"{file.name}, {file.sent}", TICKS, required=False)
                 self.rows[history.job.id] = AnswerRow(file, self[name])

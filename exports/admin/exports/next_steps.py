@@ -73,6 +73,8 @@ class Task(Enum):
     RECONCILE = auto()
     MARK_AS_DELIVERED = auto()
     MARK_AS_NOT_DELIVERED = auto()
+    MARK_PART_AS_NOT_DELIVERED = auto()
+    GIVE_UP_CONTROL_FILE = auto()
     RECONCILE_EARLIER_EXPORT = auto()
     CORRECT = auto()
     DISMISS_UNCORRECTABLE = auto()
@@ -86,6 +88,7 @@ class Task(Enum):
     APPLY_REMEDY = auto()
     REPLACE = auto()
     RUN_AGAIN = auto()
+    AGREE_ON_NEW_EXPORT = auto()
 
 
 ARRIVAL_TASKS: Final = frozenset({Task.RECONCILE, Task.MARK_AS_DELIVERED, Task.ASK_ABOUT_EARLIER_FILE, Task.CORRECT})
@@ -135,7 +138,6 @@ class NextSteps:
     @cached_property
     def advice(self) -> Advice:
         situation = self.situation
-        original = situation.original
         if advice := self._advise_on_unwanted_replacement():
             return advice
         if situation.job.status not in TERMINAL:
@@ -147,6 +149,13 @@ class NextSteps:
             return Advice(Task.NOTHING)
         if not situation.is_undelivered:
             return self._advise_on_delivered()
+        return self._advise_on_undelivered()
+
+    def _advise_on_undelivered(self) -> Advice:
+        situation = self.situation
+        original = situation.original
+        if situation.incomplete_failure:  # Its record is right, although the partner has something.
+            return self._point_to_other_export() or self._advise_on_sending_again()
         if situation.is_disputed:
             return self._advise_on_dispute(situation, self.offer("correct"))
 
@@ -187,7 +196,13 @@ class NextSteps:
             step = self.offer("reconcile")
         else:
             step = self._offer_for_original("reconcile", "Reconcile the original")
-        task = Task.MARK_AS_DELIVERED if unknown.has_clear_yes else Task.RECONCILE
+        task = Task.RECONCILE
+        if unknown.has_clear_yes:
+            task = Task.MARK_AS_DELIVERED
+        elif unknown.has_reported_part:
+            task = Task.MARK_PART_AS_NOT_DELIVERED
+        elif unknown.lacks_control_file_for_good:
+            task = Task.GIVE_UP_CONTROL_FILE
         return Advice(task, step, "reconcile_exportjob", unknown)
 
     def _advise_on_refusal(self, sender: Situation) -> Advice:
@@ -237,10 +252,11 @@ class NextSteps:
         situation = self.situation
         if later_id := situation.changes_repeated_by:
             return Advice(Task.OPEN_OTHER_EXPORT, StepLink("Open the later export", export_url(later_id)))
-        if situation.replacement:
-            return _open("Open its replacement", situation.replacement)
-        if disputed := situation.disputed_failure:
-            return _open("Open the disputed replacement", disputed.job)
+        if situation.incomplete_failure is None:
+            if situation.replacement:
+                return _open("Open its replacement", situation.replacement)
+            if disputed := situation.disputed_failure:
+                return _open("Open the disputed replacement", disputed.job)
         if (later := situation.later_export) and situation.is_made_up_for:
             return _open(label_other(later.job), later.job)
         if dismissed := situation.dismissed_failure:
@@ -255,10 +271,11 @@ class NextSteps:
             return self._advise_dismissal(Task.DISMISS_CANCELLED)
         if situation.found_file and not situation.may_have_left_a_part:
             return self._advise_dismissal(Task.DISMISS_FOUND)
-        if self._must_ask_first:
-            return Advice(Task.ASK_BEFORE_SENDING)
-        if (conflict := situation.name_conflict) and situation.is_replaceable:
-            return self._advise_on_name_conflict(conflict)
+        if situation.incomplete_failure is None:
+            if self._must_ask_first:
+                return Advice(Task.ASK_BEFORE_SENDING)
+            if (conflict := situation.name_conflict) and situation.is_replaceable:
+                return self._advise_on_name_conflict(conflict)
         if unknown := situation.unknown_export:
             return Advice(Task.RECONCILE_EARLIER_EXPORT, StepLink("Open the earlier export", export_url(unknown.id)))
         return self._suggest_remedy_or_resend()
@@ -304,6 +321,8 @@ class NextSteps:
                 if not may(self.request, permission):
                     return Advice(Task.APPLY_REMEDY, permission=permission)
             return Advice(Task.APPLY_REMEDY, StepLink(remedy.label, remedy.url))
+        if (incomplete := situation.incomplete_failure) and not situation.mailing.is_delta:
+            return Advice(Task.AGREE_ON_NEW_EXPORT, self.offer("again"), "add_exportjob", incomplete)
         if situation.is_replaceable:
             permission = "replace_exportjob" if situation.may_have_arrived else "replace_unsent_exportjob"
             return Advice(Task.REPLACE, self.offer("replace"), permission)
@@ -426,6 +445,7 @@ def list_next_steps(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[Nex
 
     - One whose record is in doubt, or a refused replacement that casts doubt on a recorded failure.
     - An unknown outcome with a saved yes, a control file and a waiting replacement.
+    - One whose control file the partner has reported as missing.
     - A failed delivery whose proof needs other records: a replaced file, files of the same name, or a row count.
     - A failure that its contract's encoding may have caused. The result of that search is cached.
     """

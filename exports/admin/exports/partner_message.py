@@ -25,6 +25,8 @@ OTHER_COPY: Final = (
     "We may also have sent a file of the same name at another time. "
     "Please tell us whether you have that one, and wait for our answer before you use or delete it."
 )
+MAY_BE_INCOMPLETE: Final = "The upload was not confirmed, so your copy may be incomplete."
+ASK_FOR_SIZES: Final = "Your copies may be incomplete, so please also tell us the size of each one in bytes."
 CHECK_THE_LOG: Final = (
     "If it is not in your folder, can your IT check the server's log? Your system may have picked it up."
 )
@@ -89,6 +91,8 @@ def list_questions(history: History) -> list[str]:
         return [format_html("Did you download {}, prepared {}?", file_tag(history), when)]
     arrival = format_html("Did you receive {}, sent {}?", file_tag(history), when)
     questions = [arrival, describe_lookalike(history), CHECK_THE_LOG]
+    if history.partial_file:
+        questions.append(f"What is the exact {history.partial_file.needed_values} of your copy? It may be incomplete.")
     if history.control_file_names:  # Last, so that "it" in the question about the log means the data file.
         questions.append(format_html("Did you also receive {}?", name_control_files(history)))
     return list(filter(None, questions))
@@ -101,6 +105,7 @@ def write_arrival_email(history: History) -> str:
         _describe_upload(history),
         f"Did you receive it? {describe_lookalike(history)}".strip(),
         CHECK_THE_LOG,
+        MAY_BE_INCOMPLETE if history.partial_file else "",
         "If you have it, please send us the name, the size in bytes and the SHA-256 checksum of your copy.",
         *(f"Did you also receive its control file {name}?" for name in history.control_file_names),
     )
@@ -126,6 +131,7 @@ def write_log_email(histories: Sequence[History]) -> str:
         f"Can your IT look up each one in the server's log, from {since} until now? "
         "Looking in the folder is not enough, because your system may have picked the files up.",
         *sorted(set(filter(None, map(describe_lookalike, histories)))),
+        ASK_FOR_SIZES if any(history.partial_file for history in histories) else "",
         "Please copy each line of the list under one of these two headings. Leave out any of which you are not sure.",
         f"{RECEIVED}:",
         f"{NEVER_RECEIVED}:",

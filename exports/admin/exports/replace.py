@@ -34,6 +34,7 @@ from exports.admin.same_mailing import RepeatWarning, build_warning, read_check
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
+from exports.delivery.proof_rules import is_acknowledged
 from exports.models import Destination, ExportJob
 from exports.queries.evidence_text import find_partner_answer
 from exports.queries.exports import as_uuid
@@ -60,6 +61,11 @@ def _describe_obstacle(situation: Situation) -> Notice:
 
 def _describe_replacement(situation: Situation) -> Iterator[str]:
     """Yield what the replacement will be, and what keeps it from being a second file."""
+    original = situation.original.history
+    if original.partial_file and original.case and is_acknowledged(original.case):
+        yield "A replacement would send nothing, because they have acknowledged the first file, or a part of it."
+        return
+
     has_used_name = any(other.job.expected_file_name for other in situation.same_key)
     if has_used_name:
         yield "The replacement has the same file name, and today's contact data."

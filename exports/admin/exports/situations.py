@@ -21,13 +21,14 @@ from exports.admin.status_text import (
 )
 from exports.contracts import name_patterns
 from exports.contracts.versions import read_contract
-from exports.delivery.control_files import are_control_files_in_doubt
+from exports.delivery.control_files import are_control_files_in_doubt, are_control_files_missing, is_beyond_repair
 from exports.delivery.evidence import Found, PartnerStatement
 from exports.delivery.facts import is_same_file
+from exports.delivery.proof_rules import is_acknowledged
 from exports.delivery.statements import disputes_delivery, find_current_statement
 from exports.models import AttemptProgress, CancellationRequest, DuplicateState, ExportJob
 from exports.queries.attention import find_open_recall, is_dismissed
-from exports.queries.delivery_case import load_case, read_expected_file
+from exports.queries.delivery_case import read_expected_file
 from exports.queries.deltas import find_repeating_exports
 from exports.queries.duplicates import Duplicate, find_duplicate
 from exports.queries.evidence_text import find_contradiction, find_partner_answer, is_user_decision
@@ -78,7 +79,7 @@ class Situation:
         rejections: Why the policy would reject it. Only `load_situation()` asks the policy.
 
     Those from `refusal` to `repeats` are loaded only for an export that may not have delivered, and has no
-    `replacement`.
+    `replacement` or has an `incomplete_failure`.
     """
 
     history: History
@@ -140,6 +141,11 @@ class Situation:
 
     @property
     def has_clear_yes(self) -> bool:
+        """Whether the partner has said yes, with the size of their copy if that may be incomplete."""
+        return self.has_yes and self.history.partial_file is None
+
+    @property
+    def has_yes(self) -> bool:
         """Whether the partner's latest answer is that the file arrived, and names nothing as missing or different."""
         answer = find_partner_answer(self.history)
         sent = read_expected_file(self.job)
@@ -150,7 +156,44 @@ class Situation:
     @property
     def is_control_file_in_doubt(self) -> bool:
         """See `are_control_files_in_doubt()`. With control files, this takes queries."""
-        return bool(self.history.control_file_names) and are_control_files_in_doubt(load_case(self.job))
+        return bool(self.history.control_file_names) and are_control_files_in_doubt(self.history.case)
+
+    @property
+    def has_reported_part(self) -> bool:
+        part = self.history.partial_file
+        return part is not None and part.is_reported
+
+    @property
+    def lacks_control_file_for_good(self) -> bool:
+        """Whether the partner waits for a control file that no repair or replacement will bring. This takes queries."""
+        answer = find_partner_answer(self.history)
+        if not (isinstance(answer, PartnerStatement) and answer.lacks_control_files):
+            return False
+        case = self.history.case
+        if case is None or not all(other.is_undelivered for other in self.same_key if other is not self):
+            return False
+        if self.job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case):
+            return False  # The next poll acts on their report, and may find the data file.
+        # An acknowledgment stops any replacement, and a failed export gets no repair.
+        return is_beyond_repair(case) or (self.job.status == Status.FAILED and is_acknowledged(case))
+
+    @property
+    def incomplete_failure(self) -> "Situation | None":
+        """The failure with this delivery key that left the partner with a part, which no replacement can complete."""
+        for other in self.same_key:
+            if not other.is_undelivered or (other.is_disputed and other.has_yes):
+                return None
+
+        for failure in self.failures:
+            if failure.lacks_control_file_for_good:
+                return failure
+            if part := failure.history.partial_file:
+                # Here, a `replacement` is one that was stopped as a second copy.
+                if part.is_acknowledged or self.replacement:
+                    return failure
+                if part.is_reported and (self.refusal or failure.is_disputed):
+                    return failure
+        return None
 
     @property
     def duplicate(self) -> Duplicate | None:
@@ -478,7 +521,7 @@ def load_situations(jobs: Sequence[ExportJob]) -> list[Situation]:
     for job in jobs:
         situation = situations[job.id]
         may_be_undelivered = situation.is_undelivered or job.status == Status.OUTCOME_UNKNOWN
-        if may_be_undelivered and situation.replacement is None:
+        if may_be_undelivered and (situation.replacement is None or situation.incomplete_failure):
             unsettled.append(situation)
     if unsettled:
         _add_facts_for_sending_again(unsettled)

@@ -130,7 +130,8 @@ def _count_rows(form: StartForm, partner: Destination) -> int | None:
 
 def _is_dealt_with(job: ExportJob) -> bool:
     situation = load_situation(job)
-    return bool(situation.is_given_up or situation.replacement or situation.is_made_up_for)
+    is_replaced = situation.replacement and not situation.incomplete_failure
+    return bool(situation.is_given_up or is_replaced or situation.is_made_up_for)
 
 
 class StartExportView(SingleUseFormMixin, SelectionFormView):
@@ -434,6 +435,8 @@ class RunAgainView(ExportAction):
             return True
         if not (situation.is_undelivered and situation.original.is_undelivered):
             return False
+        if situation.incomplete_failure:
+            return not situation.remedy
         # A new export has a new delivery key, so it would bypass the rule that allows only one replacement.
         return not (situation.is_replaceable or situation.replacement or situation.remedy)
 

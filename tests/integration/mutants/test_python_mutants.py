@@ -27,6 +27,10 @@ _LOST_ACCESS = "features/accounts/test_lost_access.py"
 _RECOVERY = "features/accounts/test_account_recovery.py"
 _STALLS = "integration/operations/test_stalls.py"
 _JOBS = "integration/resilience/test_jobs.py"
+_INCOMPLETE = "protocol/faults/test_incomplete_deliveries.py"
+_REJECTIONS = "protocol/faults/test_rejections.py"
+_SEQUENCES = "unit/delivery/test_fault_sequences.py"
+_FOUND_SEQUENCES = f"{_SEQUENCES}::test_guarantees_survive_a_sequence_that_a_sample_could_miss"
 _POLLING = "protocol/reconciliation/test_polling.py"
 _REFUSED_POLLS = "protocol/reconciliation/test_refused_polls.py"
 _BIRTHDAYS = "features/schedules/test_daily_birthdays.py"
@@ -170,6 +174,23 @@ GUARDS = [
     ("delivery.proof_rules", "may_omit_a_legacy_try(case.evidence)", "False", _TRIES),
     ("delivery.tries", " if not file_try.results", "", _TRIES),
     ("delivery.facts", "drop_repeated_results(case.evidence)", "case.evidence", _TRIES),
+    ("delivery.facts", "size_identifies=reply is Reply.NO_RESPONSE", "size_identifies=True", _FOUND_SEQUENCES),
+    ("delivery.facts", "if may_show_old_file:", "if False:", _FOUND_SEQUENCES),
+    ("transports.sftp.client.upload", "if self._first_error is None:", "if True:", _FOUND_SEQUENCES),
+    ("transports.sftp.publishing", "{} if find_damage(files) else ", "", _FOUND_SEQUENCES),
+    ("transports.sftp.publishing", "check.is_conclusive", "True", _FOUND_SEQUENCES),
+    ("transports.sftp.temporary_files", "if observed.size is None", "if False", _FOUND_SEQUENCES),
+    ("transports.sftp.control_files", "if retries and", "if False and", _FOUND_SEQUENCES),
+    (
+        "transports.remote.file_checks",
+        "_repair(transport, session, job, case, observed_by)",
+        "pass",
+        f"{_SEQUENCES}::test_repair_completes_the_delivery",
+    ),
+    ("transports.remote.delivery_log", "not self.case.is_earlier_file_partial", "True", _INCOMPLETE),
+    ("files.deltas", "THEN 'InDoubt' ELSE", "THEN state ELSE", _INCOMPLETE),
+    ("transports.remote.acknowledgments", "not _may_be_new_rejection(awaited)", "False", _REJECTIONS),
+    ("transports.remote.acknowledgments", " & ~Q(has_response(accepted=False))", "", _REJECTIONS),
     ("queue.replacements", "overwrites and contract.proof.control_files", "False", _CORRECTIONS),
     (
         "transports.sftp.final_names",
@@ -315,7 +336,7 @@ TRY_GUARDS = [
     ),
 ]
 """The guards of repeated tries, as in `GUARDS`, but each with the scenario in which a sequence of faults notices."""
-_FAULT_SEQUENCES = "unit/delivery/test_fault_sequences.py::test_guarantees_survive_any_two_faults"
+_FAULT_SEQUENCES = f"{_SEQUENCES}::test_guarantees_survive_any_two_faults"
 
 
 def get_full_name(module: str) -> str:

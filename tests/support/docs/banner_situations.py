@@ -12,9 +12,21 @@ from exports.actions.recalls import close_recalls
 from exports.actions.review_rewind import drop_item
 from exports.admin.exports.situations import Situation, load_situation, load_situations
 from exports.choices import HoldCause
-from exports.delivery.evidence import Found, Interrupted, NameTaken, StatResult
+from exports.delivery.evidence import (
+    Acknowledged,
+    Binding,
+    Evidence,
+    Fenced,
+    Found,
+    FoundByReplacement,
+    Interrupted,
+    NameTaken,
+    NotPublished,
+    NotPublishedReason,
+    StatResult,
+)
 from exports.files.safety import Check
-from exports.models import Destination, DuplicateState, ExportJob, Hold, RecallState, StoredFile, Tenant
+from exports.models import Destination, DuplicateState, ExportJob, Hold, RecallState, RunOutcome, StoredFile, Tenant
 from exports.queries.rewind_review import Review
 from exports.queue.holds import hold_for_sources
 from exports.states import FailureReason, Status
@@ -22,6 +34,7 @@ from exports.transports.sftp.terms import ExistenceCheck
 from exports.worker.rechecks import OVERTAKEN
 from tests.support import transitions
 from tests.support import valid_histories as histories
+from tests.support.anniversaries import ON_THE_DAY
 from tests.support.constants import SHA256
 from tests.support.deltas import DELTA_TERMS
 from tests.support.downloads import expire
@@ -97,6 +110,7 @@ WRITE_ONLY: dict[str, Any] = {
     "accepted_is_delivered": True,
 }
 CONTROL_FILE = {"control_files": [{"suffix": ".fin"}]}
+DIRECT = {"publishing": "direct", "acknowledgment_name": "{name}.ok"}
 RECENT_BIRTHDAYS = {"filters": [{"field": "birthday", "operator": "within_days", "values": ["7"]}]}
 FAR_FUTURE = datetime(2200, 1, 1, tzinfo=UTC)
 
@@ -176,6 +190,43 @@ def start_under(partner: Destination, terms: dict[str, Any], **values: Any) -> E
     ContractFactory.create(destination=partner, active=True, terms=terms)
     partner.refresh_from_db()
     return start(partner, **values)
+
+
+def write_a_part(partner: Destination) -> ExportJob:
+    ContractFactory.create(destination=partner, active=True, terms=DIRECT)
+    partner.refresh_from_db()
+    return unknown_after_we_saw_it(partner, size=10)
+
+
+def report_part(job: ExportJob) -> ExportJob:
+    return save_yes(job, size=10)
+
+
+def stop_at_acknowledgment(job: ExportJob) -> ExportJob:
+    replacement = ExportFactory.create(original=job, running=True)
+    transitions.append_evidence(replacement, NotPublished(reason=NotPublishedReason.ORIGINAL_DELIVERED))
+    return transitions.fail(replacement, FailureReason.ORIGINAL_DELIVERED)
+
+
+def record(evidence: Evidence) -> Callable[[ExportJob], ExportJob]:
+    def append(job: ExportJob) -> ExportJob:
+        transitions.append_evidence(job, evidence)
+        return job
+
+    return append
+
+
+def lose_control_file(partner: Destination) -> ExportJob:
+    job = start_under(partner, CONTROL_FILE, unknown=True)
+    transitions.append_evidence(job, Fenced(by_job_id=job.id))
+    return save_yes(job, lacks_control_files=True)
+
+
+def schedule_birthdays(partner: Destination) -> ExportJob:
+    schedule = ScheduleFactory.create(destination=partner, next_run_at=FAR_FUTURE)
+    job = start_under(partner, {"filters": [ON_THE_DAY]}, created_by=schedule.actor)
+    schedule.runs.create(due_at=FAR_FUTURE, outcome=RunOutcome.STARTED, job_id=job.id)
+    return job
 
 
 def wait_for_signing_key(partner: Destination) -> ExportJob:
@@ -304,6 +355,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "An import is due": [histories.queued, wait_for_import],
         "A safety check holds it": [partial(start, counted_rows=396), guard],
         "That check gives no count": [partial(start, counted_rows=396), partial(guard, check=Check.NO_IMPORT)],
+        "A safety check blocks a schedule of birthdays": [schedule_birthdays, partial(guard, check=Check.NO_IMPORT)],
         "A later export has overtaken it": [histories.queued, guard, overtake],
         "Earlier exports are running": hold(HoldCause.FULL, "The limit is reached."),
         "Their server is down": hold(HoldCause.UNREACHABLE, "The connection was refused.", is_outage=True),
@@ -321,6 +373,37 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It was delivered, but they deny it": [delivered, save_no],
         "That dispute was dismissed": [delivered, save_no, dismiss],
         "It was delivered, and they rejected it": [delivered, save_rejection],
+        "They rejected a file of its name": [delivered, record(Acknowledged(binding=Binding.KEY, accepted=False))],
+    },
+    "Incomplete deliveries": {
+        "A direct write broke off": [write_a_part],
+        "They acknowledged it": [write_a_part, save_acknowledgment],
+        "Their copy is too short": [write_a_part, save_acknowledgment, report_part],
+        "That part was marked as not delivered": [
+            write_a_part,
+            save_acknowledgment,
+            report_part,
+            mark_as_not_delivered,
+        ],
+        "They had not acknowledged that part": [write_a_part, report_part, mark_as_not_delivered],
+        "They report a part after a denial": [write_a_part, mark_as_not_delivered, report_part],
+        "They say yes to a possible part": [write_a_part, save_acknowledgment, mark_as_not_delivered, save_yes],
+        "Their acknowledgment stopped a replacement": [
+            write_a_part,
+            save_acknowledgment,
+            mark_as_not_delivered,
+            stop_at_acknowledgment,
+        ],
+        "An older release took that for an arrival": [
+            write_a_part,
+            save_acknowledgment,
+            mark_as_not_delivered,
+            stop_at_acknowledgment,
+            its_original,
+            record(FoundByReplacement(files={})),
+        ],
+        "Its control file can no longer follow": [lose_control_file],
+        "That file was given up": [lose_control_file, mark_as_not_delivered],
     },
     "Failures": {
         "The build failed": [histories.build_failed],

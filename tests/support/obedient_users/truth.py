@@ -130,7 +130,7 @@ CLAIMS: Final = (
     ),
     Claim(
         SENDING,
-        r"The original export had arrived|The first file was (marked as )?delivered|the first file (had )?arrived",
+        r"We found the original export's file|The first file was (marked as )?delivered|the first file (had )?arrived",
         lambda truth, job: job.original_id in truth.sent,
     ),
     Claim(
@@ -150,7 +150,7 @@ CLAIMS: Final = (
     ),
     Claim(
         OWNERSHIP,
-        r"We saw a file of this name",
+        r"We saw a file named",
         lambda truth, job: bool(truth.find_sender(job) or truth.list_found(job)),
     ),
     Claim(OWNERSHIP, r"The file is in the partner's folder", lambda truth, job: truth.find_in_folder(job) is not None),

@@ -22,6 +22,7 @@ from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.admin.match_counts import describe_rows
+from exports.admin.status_text import ON_HOLD
 from exports.choices import HoldCause
 from exports.files.safety import COUNTING_CHECKS, Finding
 from exports.models import Hold
@@ -30,6 +31,7 @@ from exports.queries import evidence_text
 from exports.queries.attention import STALLED_AFTER, find_queued_for
 from exports.queries.evidence_text import NOTHING_SENT
 from exports.queries.holds import ActiveHold
+from exports.queries.unfinished_runs import blocks_anniversaries, find_following_run, warn_of_skipped_days
 from exports.states import UNDELIVERED, FailureReason, Status
 
 REPLACEMENT_FATES: Final[dict[str, str]] = {
@@ -51,6 +53,9 @@ def list_prospects(steps: NextSteps) -> Iterator[str]:
 
     if situation.hold:
         yield _say_what_ends_hold(situation.hold)
+        next_run = find_following_run(job)
+        if next_run and situation.status_badge is ON_HOLD and blocks_anniversaries(job, next_run):
+            yield warn_of_skipped_days(awaits_decision=situation.hold.cause == HoldCause.GUARD)
     elif job.status == Status.QUEUED:
         outages = health.find_outages(health.check_components())
         if health.find_obstacle(health.Work.EXPORTS, outages):
@@ -177,6 +182,7 @@ def list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> 
         return
 
     yield from describe_name_conflict(situation, is_cause_told=is_cause_told)
+    yield from _describe_incomplete_deliveries(situation)
     if situation.awaits_next_delta:
         yield "The next file repeats its changes."
     if situation.changes_repeated_by:
@@ -187,6 +193,19 @@ def list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> 
         yield situation.remedy.explanation
     if situation.is_dismissed:
         yield "It was dismissed."
+
+
+def _describe_incomplete_deliveries(situation: Situation) -> Iterator[str]:
+    partner = situation.job.destination.name
+    for delivery in situation.same_key:
+        part = delivery.history.partial_file
+        if part and part.is_reported:
+            yield f"{partner} may have loaded the part that it got."
+        elif delivery.lacks_control_file_for_good:
+            yield "We can no longer deliver the missing control file."
+        elif part and delivery is situation.incomplete_failure:
+            yield f"{partner} may have loaded a part of the file."
+            yield f"If their copy has the right {part.needed_values}, have the record corrected, and send nothing."
 
 
 def _describe_replacement(situation: Situation, *, is_cause_told: bool) -> Iterator[str]:

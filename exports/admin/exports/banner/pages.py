@@ -133,15 +133,21 @@ def _write_replace_banner(steps: NextSteps) -> Banner:
     if situation.recall:  # Otherwise it is one of the circumstances.
         why.append(say_who_tried_to_cancel(situation, situation.recall))
     why += list_circumstances(situation)
-
-    todo = write_todo(steps)
-    if is_suggested and (undenied := situation.undenied_deliveries):
-        todo = ask_and_pass_on(steps, undenied[-1].history)
-    elif is_suggested and situation.unproved_deliveries and not situation.replacement_cancellation:
-        todo = Todo("If you trust that it never arrived, send the replacement below.")
-    elif is_suggested:
-        todo = ask_before_sending(situation)
+    todo = _advise_before_replacing(steps) if is_suggested else write_todo(steps)
     return Banner("amber", heading, tuple(why), todo)
+
+
+def _advise_before_replacing(steps: NextSteps) -> Todo:
+    situation = steps.situation
+    undenied = situation.undenied_deliveries
+    if unanswered := [delivery for delivery in undenied if not delivery.has_reported_part]:
+        return ask_and_pass_on(steps, unanswered[-1].history)
+    if undenied:
+        request = ask_partner(situation.history, "to discard the part that they got, and to contact nobody twice")
+        return Todo(join_sentences(request, "Then send the replacement below."))
+    if situation.unproved_deliveries and not situation.replacement_cancellation:
+        return Todo("If you trust that it never arrived, send the replacement below.")
+    return ask_before_sending(situation)
 
 
 def write_replacement_warning(steps: NextSteps, *, does_yes_stop_it: bool) -> Banner | None:

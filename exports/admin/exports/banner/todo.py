@@ -41,6 +41,7 @@ REPLACE_LIST_PARAMETER: Final = "replace_list"
 TWO_FILES: Final = (
     "They may have two files of this name. If nothing should have been sent, both must go. Otherwise, they keep one."
 )
+DECIDE_NOT_DELIVERED: Final = "mark it as not delivered, under “Reconcile → Decide otherwise”"
 NOT_ASKED: Final = "I have not asked them: let them use the file"
 """Without its first half, whoever has had the file deleted might click it, and lose the file's removals."""
 
@@ -65,7 +66,7 @@ REPAIRS: Final = {
 }
 
 
-def write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch per task
+def write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912, PLR0915 - one branch per task
     situation = steps.situation
     if steps.is_recall_first:
         return _write_recall_todo(steps)
@@ -104,6 +105,11 @@ def write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch pe
         case Task.MARK_AS_NOT_DELIVERED:
             opening = "If they have only the earlier file,"
             return Todo(_assign(steps, "mark this replacement as not delivered", opening), buttons)
+        case Task.MARK_PART_AS_NOT_DELIVERED:
+            request = ask_partner(history, format_html("not to use their part of {}", file_tag(history)))
+            return Todo(join_sentences(request, _assign(steps, DECIDE_NOT_DELIVERED, "Then")), buttons)
+        case Task.GIVE_UP_CONTROL_FILE:
+            return Todo(_give_up_control_file(steps, history), buttons)
         case Task.RECONCILE_EARLIER_EXPORT:
             return Todo("An earlier export of this mailing may have arrived, so have that reconciled first.", buttons)
         case Task.CORRECT:
@@ -146,8 +152,21 @@ def write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch pe
             )
         case Task.RUN_AGAIN:
             return Todo(_assign(steps, "run it again", "If it is still needed,"), buttons)
+        case Task.AGREE_ON_NEW_EXPORT:
+            agreement = f"Agree on a new export with {partner_message.name_contact(situation.job)}."
+            caution = "They will get the whole list, so they must skip anyone whom they have already contacted."
+            return Todo(join_sentences(agreement, caution, _assign(steps, "run it again", "Then")), buttons)
         case task:
             assert_never(task)
+
+
+def _give_up_control_file(steps: NextSteps, history: History) -> str:
+    sent_at = moment_tag(partner_message.find_first_sending([history]))  # A later file can have the same name.
+    return join_sentences(
+        ask_partner(history, format_html("to discard {}, sent at {}", file_tag(history), sent_at)),
+        _assign(steps, DECIDE_NOT_DELIVERED, "Then"),
+        "It can then be run again. If they have already used all of it, choose “Mark as delivered” instead.",
+    )
 
 
 def _write_cancelled_replacement_todo(steps: NextSteps, request: CancellationRequest) -> Todo:
@@ -296,11 +315,16 @@ def ask_and_pass_on(steps: NextSteps, history: History, step: StepLink | None = 
 
 
 def _ask_whether_it_arrived(history: History) -> str:
+    part = history.partial_file
+    if part and part.is_acknowledged:
+        return ask_partner(
+            history, format_html("for the {} of their copy of {}", part.needed_values, file_tag(history))
+        )
     if history.found_file:  # We saw only its name, which is no proof of delivery.
         return ask_partner(history, format_html("whether their copy of {} is complete", file_tag(history)))
     verb = "downloaded" if history.job.destination.traits.stores_files else "received"
     question = ask_partner(history, format_html("whether they {} {}", verb, file_tag(history)))
-    return join_sentences(question, describe_lookalike(history))
+    return join_sentences(question, part.request if part else describe_lookalike(history))
 
 
 def ask_before_sending(situation: Situation) -> Todo:
