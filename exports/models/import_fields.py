@@ -17,12 +17,18 @@ _Item = TypeVar("_Item")
 
 @dataclass(frozen=True, slots=True)
 class Risk:
-    """A reason for a user to confirm an import. `field` and `effect` name the count that it refers to, if any."""
+    """A reason for a user to confirm an import.
+
+    Attributes:
+        field: With `effect`, it names the count that the risk refers to, if any.
+        frozen_field: The key of the field that an inherited mapping no longer updates, if that is the risk.
+    """
 
     summary: str
     note: str = ""
     field: str = ""
     effect: Effect | Literal[""] = ""
+    frozen_field: str = ""
 
     def __str__(self) -> str:
         return f"{self.summary} {self.note}".strip()

@@ -2,7 +2,6 @@
 
 import csv
 import os
-import shlex
 import subprocess
 import time
 from collections.abc import Iterator
@@ -180,6 +179,7 @@ def test_salesforce_recipe_posts_only_a_fresh_file(acme: Organization, live_serv
         for number, name in enumerate(NAMES)
     ]
     import_text(acme.tenant, "\n".join([header, *rows]), "--full", "--add-fields")
+    import_text(acme.tenant, "\n".join([header, rows[0]]), "--map=DoNotCall=", "--map=HasOptedOutOfEmail=")
     time.sleep(1)  # The script dates its file in whole seconds, and it must be the newer one.
     (tmp_path / "result.csv").write_text("\n".join([header, *rows[1:]]))
     sf = tmp_path / "sf"
@@ -192,7 +192,7 @@ def test_salesforce_recipe_posts_only_a_fresh_file(acme: Organization, live_serv
     assert run_script(script, tmp_path, **variables) != 0
     run_imports()
 
-    assert ContactImport.objects.count() == 2
+    assert ContactImport.objects.count() == 3
     assert acme.receive("family_name postal_code", is_no("donotcall")) == [f"{name} 01067" for name in NAMES[2:]]
 
 
@@ -276,17 +276,21 @@ def test_warehouse_recipe_replaces_the_table_or_nothing(acme: Organization, crm:
     assert acme.receive("family_name") == NAMES
 
 
-def test_nightly_file_recipe_states_the_age_of_the_file(acme: Organization, tmp_path: Path) -> None:
+def test_nightly_file_recipe_states_its_age_opt_out_and_date_format(acme: Organization, tmp_path: Path) -> None:
     file = tmp_path / "crm.csv"
-    file.write_text("id,last_name\n1,Adler\n")
+    file.write_text("id,last_name,Do not mail,birthday\n1,Adler,No,03/04/1991\n2,Berg,Yes,\n")
+    earlier = "id,last_name,Do not mail,birthday\n1,Adler,No,\n2,Berg,No,\n"
+    import_text(acme.tenant, earlier, "--add-fields", "--as-of=2023-01-01T00:00:00Z")
+    import_text(acme.tenant, earlier, "--map=Do not mail=", "--date-order=mdy", "--as-of=2023-01-02T00:00:00Z")
     os.utime(file, (0, 1_700_000_000))
-    script = get_example(GUIDE, "import_contacts", "sh").replace(".venv/bin/python manage.py", "echo")
+    script = get_example(GUIDE, "import_contacts", "sh").replace(".venv/bin/python manage.py", "printf '%s\\n'")
     output = subprocess.check_output(["/bin/sh", "-c", script], env={"FILE": str(file), "PATH": os.defpath}, text=True)
 
-    import_text(acme.tenant, file.read_text(), *shlex.split(output.partition("--tenant acme")[2]))
+    import_text(acme.tenant, file.read_text(), *output.partition("--tenant\nacme\n")[2].splitlines())
 
-    assert ContactImport.objects.get().as_of == datetime.fromtimestamp(1_700_000_000, UTC)
-    assert acme.receive("family_name") == ["Adler"]
+    assert ContactImport.objects.latest("created_at").as_of == datetime.fromtimestamp(1_700_000_000, UTC)
+    assert acme.receive("family_name", is_no("do_not_mail")) == ["Adler"]
+    assert read_values(acme.tenant, "birthday", normalized=True)["1"] == "1991-04-03"
 
 
 def test_field_and_list_stop_calls_but_not_mail(acme: Organization) -> None:
