@@ -188,7 +188,7 @@ class FeedKind(StrEnum):
         "backup.Overdue",
         PROBLEM,
         "Backup overdue",
-        "{detail} Ask whoever runs this installation to check the daily backup.",
+        "Ask whoever runs this installation to check the daily backup.",
     )
     KEY_EXPIRING = (
         "contract.KeyExpiring",

@@ -11,7 +11,7 @@ import socket
 import time
 from collections import Counter
 from collections.abc import Callable
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from enum import StrEnum
 from typing import TypedDict, assert_never
 from uuid import UUID
@@ -51,8 +51,6 @@ LOCK_TIMEOUT_MS = 100
 If the wait times out, the export is skipped until the next run. A short wait is enough, because
 other transactions, such as a cancellation, lock the row only for milliseconds.
 """
-RETURNED_LEASE = datetime.fromtimestamp(0, UTC)
-"""A sentinel value for a lease's expiry time. It means that the worker released the lease voluntarily."""
 
 
 class Result(StrEnum):
@@ -82,14 +80,13 @@ class Result(StrEnum):
 
 TAKEOVERS = {
     Result.REQUEUED: "queued again",
-    Result.RETURNED: "handed back by a worker and queued again",
     Result.STOPPED: "stopped as requested",
     Result.EXHAUSTED: "with no attempts left",
     Result.COMPLETED: "found to be delivered",
     Result.NOT_DELIVERED: "found not to be delivered",
     Result.OUTCOME_UNKNOWN: "with an unknown outcome",
 }
-"""The results that change an export, as the Health page words them."""
+"""The results that change an interrupted export, as the Health page words them. A returned lease is routine."""
 
 for _result in Result:
     metrics.takeovers.labels(_result)  # Start at zero, or Prometheus would miss the first increment.
@@ -195,6 +192,9 @@ class _Run:
         except (DatabaseError, InterfaceError) as error:
             match classify_failure(error):
                 case Failure.NOT_APPLIED:
+                    # The health check assumes that each run takes up every returned lease. So an exception is recorded.
+                    if job.is_lease_returned:
+                        record_export_problem(job, error)
                     return Result.SKIPPED
                 case Failure.ERROR:
                     return _record_failure(job, error)
@@ -218,7 +218,7 @@ class _Run:
         if job.stop_request_id is not None:
             return self._write("recover.stopped", Result.STOPPED, lambda: outcomes.stop_expired(**attempt))
         limit = get_settings().max_attempts
-        requeued = Result.RETURNED if job.lease_expires_at == RETURNED_LEASE else Result.REQUEUED
+        requeued = Result.RETURNED if job.is_lease_returned else Result.REQUEUED
         result = self._write("recover.requeued", requeued, lambda: outcomes.requeue(**attempt, max_attempts=limit))
         if result is requeued:
             return result

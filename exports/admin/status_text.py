@@ -63,8 +63,8 @@ def choose_badge(history: History, held: ActiveHold | None) -> Badge:
             return STOPPING
         case Status.QUEUED | Status.RUNNING if history.original.status == Status.COMPLETED:
             return NOT_NEEDED
-        case Status.QUEUED if held and held.cause not in _ORDINARY_WAITS:
-            return ON_HOLD
+        case Status.QUEUED | Status.RUNNING if job.is_waiting:
+            return ON_HOLD if held and held.cause not in _ORDINARY_WAITS else BADGES[Status.QUEUED]
         case Status.DELIVERING if held or find_server_refusal(history):
             return SERVER_PROBLEM
         case Status.FAILED if job.failure_reason == FailureReason.ORIGINAL_DELIVERED:

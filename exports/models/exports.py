@@ -7,7 +7,8 @@ Their schema is adapted from "Queued Job Cancellation and Recovery in ASP.NET Co
 code is under the MIT License. See docs/conformance.md.
 """
 
-from typing import ClassVar, Self
+from datetime import UTC, datetime
+from typing import ClassVar, Final, Self
 from uuid import UUID
 
 from django.db import models
@@ -15,6 +16,9 @@ from django.db import models
 from exports.managers import AttemptEventManager, CancellationRequestManager, ExportJobManager, OutboxManager
 from exports.models.base import ClockTimestamp, StatementOwned, unconstrained_foreign_key
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status
+
+RETURNED_LEASE: Final = datetime.fromtimestamp(0, UTC)
+"""The expiry time of a lease that its worker has given up on purpose; see `return_lease.sql`."""
 
 
 class ExportJob(StatementOwned):
@@ -72,6 +76,15 @@ class ExportJob(StatementOwned):
 
     def __str__(self) -> str:
         return str(self.id)
+
+    @property
+    def is_lease_returned(self) -> bool:
+        return self.lease_expires_at == RETURNED_LEASE
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether it is queued, or its worker has handed it back and recovery has yet to queue it."""
+        return self.status == Status.QUEUED or (self.is_lease_returned and self.stop_request_id is None)
 
     @property
     def prevents_replacement(self) -> bool:

@@ -80,7 +80,8 @@ def _write_headline(topic: Topic) -> str:
 
     subject = topic.partner.name if topic.partner else make_printable(topic.events[0].detail or "")
     if topic.kind.subject == "export":
-        subject = f"{len(topic.events):,} export{pluralize(len(topic.events))} to {subject}"
+        count = len({event.job_id for event in topic.events})  # A hold has a new event whenever its reason changes.
+        subject = f"{count:,} export{pluralize(count)} to {subject}"
     return f"{title}: {subject}"
 
 

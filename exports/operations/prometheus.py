@@ -37,6 +37,9 @@ MAX_COUNTED_ROWS = 100_000
 STATEMENT_TIMEOUT_MS = 2_000
 
 _OPEN = ("Queued", "Running", "Delivering", "OutcomeUnknown")
+_HAS_EXPIRED_LEASE = (
+    "status IN ('Running', 'Delivering') AND lease_expires_at < clock_timestamp() AND lease_expires_at <> 'epoch'"
+)
 _AGE = "coalesce(extract(epoch FROM clock_timestamp() - {}), 0)::float8"
 _COUNT = f"(SELECT count(*) FROM (SELECT FROM export_jobs WHERE {{}} LIMIT {MAX_COUNTED_ROWS}) AS counted)"
 _COMPONENTS = ", ".join(f"'{component}'" for component in MAX_AGE_SECONDS)
@@ -70,9 +73,9 @@ GAUGES = {
               LIMIT {MAX_COUNTED_ROWS}) AS unknown""",
     ),
     "expired_leases": GaugeDefinition(
-        "Attempts whose lease has expired and that await recovery.",
+        "Attempts whose lease has expired and that await recovery. Returned leases do not count.",
         "",
-        "SELECT " + _COUNT.format("status IN ('Running', 'Delivering') AND lease_expires_at < clock_timestamp()"),
+        "SELECT " + _COUNT.format(_HAS_EXPIRED_LEASE),
     ),
     "outbox_lag_seconds": GaugeDefinition(
         "Age of the oldest wake-up not yet published, or 0 if there is none.",

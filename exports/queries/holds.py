@@ -81,7 +81,7 @@ def list_holds(jobs: Iterable[ExportJob]) -> dict[UUID, list[ActiveHold]]:
         jobs: Exports with their destinations already loaded. Pass an unsaved export to predict whether
             a new export would wait.
     """
-    waiting = {job.id: job for job in jobs if job.status in (Status.QUEUED, Status.DELIVERING)}
+    waiting = {job.id: job for job in jobs if job.is_waiting or job.status == Status.DELIVERING}
     if not waiting:
         return {}
 
@@ -94,14 +94,14 @@ def list_holds(jobs: Iterable[ExportJob]) -> dict[UUID, list[ActiveHold]]:
     holds: Any = Hold.objects.raw(_HOLDS, params)
     holds_by_job = defaultdict(list)
     for hold in holds:
-        if waiting[hold.held_job_id].status == Status.QUEUED or hold.cause in _PARTNER_ERRORS:
+        if waiting[hold.held_job_id].is_waiting or hold.cause in _PARTNER_ERRORS:
             holds_by_job[hold.held_job_id].append(hold)
 
-    prefetch_contracts(job.destination.active_contract_id for job in waiting.values() if job.status == Status.QUEUED)
+    prefetch_contracts(job.destination.active_contract_id for job in waiting.values() if job.is_waiting)
     held = {}
     for job in waiting.values():
         active = [_to_active_hold(hold) for hold in sorted(holds_by_job[job.id], key=_rank_hold)]
-        if job.status == Status.QUEUED:
+        if job.is_waiting:
             # No hold is stored for a partner without a usable contract.
             decision = policy.evaluate_contract(job.destination.active_contract_id)
             if isinstance(decision, policy.PolicyHold):

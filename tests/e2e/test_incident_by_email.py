@@ -26,7 +26,9 @@ from tests.support.constants import PASSWORD
 from tests.support.docs.banners import TEAM
 from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, TenantFactory, UserFactory
 from tests.support.installation import TIMEOUT_SECONDS, run_service, wait_for
+from tests.support.letter_shop import read_files
 from tests.support.processes import TIMINGS, worker_environment
+from tests.support.recovery import recover
 from tests.support.sftp.troubles import run_troubled_server
 from tests.support.waiting import wait_until
 
@@ -118,6 +120,23 @@ def test_unknown_outcome_is_reconciled_and_replaced(mail: MailServer, tenant: Te
         ((_name, content),) = server.list_received()
     assert b"ann@example.org" in content
     assert count_mails(mail).keys() <= {"rosa", "rudi", "ruth", "olga", "alice"}
+
+
+@pytest.mark.parametrize("processes", ["web worker maintenance dispatcher"])  # Without beat, recovery waits for us.
+def test_held_export_is_released_from_the_operators_email(
+    mail: MailServer, tenant: Tenant, partner: PartnerAccount
+) -> None:
+    terms = {"columns": ["email"]}
+    printer = DestinationFactory.create(tenant=tenant, approved=True, terms=terms, contract__account=partner)
+
+    ExportFactory.create(destination=printer)
+
+    assert "No contacts are selected" in read_first_email(mail, "alice")
+    assert "Review the check" in read_first_email(mail, "olga")
+    follow_email(mail, "olga", "Review", reason="They expect an empty file")
+    assert recover().returned == 1
+    wait_until(ExportJob.objects.filter(status=Status.COMPLETED).exists, TIMEOUT_SECONDS)
+    assert list(read_files(partner).values()) == [b"email\n"]
 
 
 @pytest.mark.parametrize("processes", ["web maintenance dispatcher beat"])  # A worker would race with the factory.

@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 import pytest
+from django.core import mail
 from django.utils import timezone
 
 from exports.actions.holds import PauseRequest, open_hold
@@ -26,12 +27,14 @@ from tests.support.factories import (
     HoldFactory,
     ImportFactory,
     PrivacyNoticeFactory,
+    SubscriptionFactory,
     TenantFactory,
 )
 from tests.support.privacy import suppress
 from tests.support.rewinds import rewind_database
 from tests.support.roles import run_as
 from tests.support.stalls import ago
+from tests.support.subscriptions import send_all
 from tests.support.transitions import backdate_wake_up
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
@@ -54,6 +57,17 @@ def test_problems_of_the_installation_go_to_every_active_tenant(settings: Any) -
 
     for kind in (FeedKind.REWOUND, FeedKind.BACKUP_OVERDUE):
         assert count_reports(kind, "tenant") == {tenant.id: 1 for tenant in tenants}
+
+
+def test_email_says_once_since_when_the_backup_is_overdue(tenant: Tenant, settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, daily_backups=7)
+    SubscriptionFactory.create(tenant=tenant, by_email=True)
+    BackgroundJobFactory.create(name="backup", seconds_ago=28 * HOUR)
+
+    run_job("exports.report_late")
+    send_all()
+
+    assert mail.outbox[0].body.count("Overdue since") == 1
 
 
 def test_each_stalled_source_is_reported(tenant: Tenant) -> None:
