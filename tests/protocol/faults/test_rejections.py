@@ -1,10 +1,14 @@
 """Every rejection reaches a person, and none is stated as certain for another file."""
 
+import hashlib
+import os
+from collections.abc import AsyncIterator
 from contextlib import suppress
 from datetime import timedelta
 from typing import Any
 from unittest.mock import patch
 
+import asyncssh
 import pytest
 from django.db.models import F
 
@@ -21,7 +25,7 @@ from tests.support.sftp.flaky_server import FlakyFiles
 from tests.support.sftp.scripted import Hook, ScriptedServer, allow, die, fail, hang_up, poll, refuse
 from tests.support.situations import mark_as_not_delivered
 from tests.support.transitions import expire_lease
-from tests.support.worker import LocalWorker, armed
+from tests.support.worker import LocalWorker, armed, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 audited = pytest.mark.usefixtures("check_invariants")
@@ -105,6 +109,55 @@ def test_rejection_in_a_new_folder_is_recorded(server: ScriptedServer, local_wor
     poll(job)
 
     assert list_warnings() == {job: CERTAIN}
+
+
+@audited
+@pytest.mark.parametrize("fault", [refuse, hang_up])
+def test_first_rejection_is_read_on_a_server_without_stat(
+    server: ScriptedServer, local_worker: LocalWorker, fault: Hook
+) -> None:
+    async def list_without_stat(files: FlakyFiles, path: bytes) -> AsyncIterator[Any]:
+        for entry in list(os.scandir(files.map_path(path))):
+            yield asyncssh.SFTPName(entry.name, attrs=asyncssh.SFTPAttrs.from_local(entry.stat()))
+
+    server.before["lstat"] = [fault] * 100
+    with patch.object(FlakyFiles, "scandir", list_without_stat):
+        first = send(server, local_worker, existence_check="list", deadline_seconds=10, **FIXED_NAME)
+        server.collect()
+        second = send_next(first, local_worker)
+        server.collect(REJECTED)
+        poll(second)
+
+    assert list_warnings() == {second: UNCLEAR}
+
+
+@audited
+def test_rejection_of_an_unchanged_list_warns_once(server: ScriptedServer, local_worker: LocalWorker) -> None:
+    latest = send(server, local_worker, may_read=True, **FIXED_NAME)
+    for _ in range(2):
+        server.collect()
+        latest = send_next(latest, local_worker)
+    server.respond("rejected/c.csv", hashlib.sha256(server.data[0]).hexdigest().encode())
+
+    poll(latest)
+    poll(latest)
+
+    assert list_warnings() == {latest: UNCLEAR}
+
+
+def test_overdue_rejection_is_read_during_the_next_upload(server: ScriptedServer, local_worker: LocalWorker) -> None:
+    first = send(server, local_worker, **FIXED_NAME)
+    poll(first)
+    server.collect(REJECTED)
+    wait(first, days=2)
+
+    with paused_at("delivery.before_write") as pause:
+        attempt = local_worker.start(ExportFactory.create(destination=first.destination))
+        pause.wait()
+        poll_once(first.destination)
+    attempt.result(timeout=30)
+
+    assert list_warnings() == {first: UNCLEAR}
 
 
 @audited
