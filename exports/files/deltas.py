@@ -50,6 +50,7 @@ selected AS (
     GROUP BY 1, 2),
 files AS MATERIALIZED (
     -- The partner may have applied a part of a direct write that a person has marked as not delivered.
+    -- So such a file counts as in doubt, and its keys are repeated.
     SELECT id, needs_resend,
            CASE WHEN state = 'Failed' AND (
                     SELECT bool_or(e.kind = 'Reconciled') AND bool_or(exports_evidence(e.detail) -> 'directly' = 'true')

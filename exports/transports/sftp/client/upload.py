@@ -123,7 +123,8 @@ class _Window:
             while self._pending > max_pending or (self._pending and self._channel.has_response):
                 self._channel.receive_response()
         except ConnectionLostError:
-            if self._first_error is None:  # A refusal must not be hidden, because it can leave a gap.
+            # A refused block can leave a gap in the file. So a refusal is reported in place of the lost connection.
+            if self._first_error is None:
                 raise
         if self._first_error is not None:
             raise self._first_error
