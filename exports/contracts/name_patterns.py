@@ -49,6 +49,11 @@ def is_numbered(pattern: str) -> bool:
     return "number" in list_parts(pattern)
 
 
+def get_number_width(pattern: str) -> int:
+    """Return the length of a numbered pattern's placeholder, such as 3 for `{nnn}`."""
+    return next(len(placeholder) for placeholder in PLACEHOLDER.findall(pattern) if _get_part(placeholder) == "number")
+
+
 def has_export_name(pattern: str) -> bool:
     return "export" in list_parts(pattern)
 

@@ -16,8 +16,9 @@ from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 
 from exports.contracts import name_patterns
 from exports.contracts.contract import Contract
+from exports.contracts.versions import read_contract
 from exports.errors import BuildStoppedError
-from exports.models import CreationRequest, ExportJob, FileName, RewindScan, Schedule, ScheduleRun
+from exports.models import CreationRequest, Destination, ExportJob, FileName, RewindScan, Schedule, ScheduleRun
 from exports.models.base import ClockTimestamp
 from exports.models.for_policy import ExportForPolicy, find_for_policy
 from exports.sql import execute
@@ -156,6 +157,18 @@ def predict_name(destination_id: UUID, contract: Contract, start: datetime, expo
     abandoned = _find_abandoned(ExportJob(id=uuid4(), destination_id=destination_id), contract)
     taken = _find_sequence(destination_id, contract, file_time.date()).exclude(id__in=abandoned)
     return contract.final_name(EXAMPLE_KEY, file_time, _get_next_number(taken), export_name=export_name)
+
+
+def list_sharing_partners(destination: Destination, contract: Contract) -> list[Destination]:
+    """Return the other partners, of any tenant, whose active contracts take their numbers from the same sequence."""
+    location = _get_location(destination.id, contract)
+    neighbours = Destination.objects.filter(active_contract__location=location).exclude(id=destination.id)
+    sharing = []
+    for neighbour in neighbours.select_related("tenant").order_by("tenant__slug", "name"):
+        theirs = read_contract(neighbour.active_contract_id)
+        if theirs and theirs.file_name == contract.file_name:
+            sharing.append(neighbour)
+    return sharing
 
 
 def _find_sequence(destination_id: UUID, contract: Contract, day: date) -> QuerySet[FileName]:

@@ -90,4 +90,5 @@ def test_no_page_about_a_bucket_uses_the_words_of_sftp(make_bucket_partner: Make
     assert f"uploading {unknown.expected_file_name} to {target}." in pages[f"exportjob/{unknown.id}/reconcile"].text
     assert f"Bucket {target}" in text_of(pages[f"exportjob/{delivered.id}/receipt"])
     assert "never replaces another file" in text_of(pages[version])
+    assert "s3:ObjectCreated:CompleteMultipartUpload" in text_of(pages[f"destination/{destination.id}/change"])
     assert "Bucket policy for the partner" in text_of(pages[f"destination/{destination.id}/change"])

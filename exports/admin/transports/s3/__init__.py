@@ -27,6 +27,10 @@ _POLICY_INSTRUCTION: Final = (
 _RULE_INSTRUCTION: Final = (
     "Ask the partner to add this rule to the bucket's existing ones. Applied alone, it replaces them."
 )
+_TRIGGER_INSTRUCTION: Final = (
+    "If new objects trigger the partner's import, its trigger must include this event. "
+    "One on s3:ObjectCreated:Put alone never fires for our files."
+)
 _TRUST_INSTRUCTION: Final = "Ask the partner to add this statement to the role's trust policy."
 _INVALID_KEY: Final = {"invalid": "Remove spaces and accented characters."}
 
@@ -74,6 +78,7 @@ class S3Form(ConnectionForm):
         handouts = [
             Handout("Bucket policy for the partner", _POLICY_INSTRUCTION, policy),
             Handout("Lifecycle rule for the partner", _RULE_INSTRUCTION, rule),
+            Handout("Event type for the partner", _TRIGGER_INSTRUCTION, "s3:ObjectCreated:CompleteMultipartUpload"),
         ]
         if get_terms(contract).role_arn:
             trust = json.dumps(make_trust_policy(get_settings().aws_role_arn, destination.tenant_id), indent=2)
