@@ -16,6 +16,9 @@ MAX_QUOTED_LENGTH: Final = 120
 
 _PATH: Final = r"(?P<path>(?:[A-Za-z]:|\w+:/)?[\w./\\=@+-]+)"
 _NAME_LINE: Final = re.compile(_PATH)
+_SIZE: Final = r"(?P<size>\d{1,18}|\d{1,3}(?:[,.]\d{3}){1,5})"
+_SIZE_LINE: Final = re.compile(rf"{_PATH}(?:[:,]| [-\u2013])? \(?{_SIZE} ?bytes?\)?", re.IGNORECASE)
+"""Such as "a.csv 64512 bytes" or "a.csv (64,512 bytes)". Without its unit, a number could be a count of rows."""
 _LS_LINE: Final = re.compile(rf"-[-rwxsStT]{{9}}\S*(?: \S+){{3}} (?P<size>\d{{1,18}}) (?:\S+ ){{0,3}}[\d:.+-]+ {_PATH}")
 _LS_LINE_WITHOUT_FILE: Final = re.compile(r"total \d+|d[-rwxsStT]{9}\S* .*")
 _SHA256SUM_LINE: Final = re.compile(rf"(?P<sha256>[0-9a-fA-F]{{64}}) \*?{_PATH}")
@@ -27,7 +30,7 @@ class PasteError(ExportError):
 
 
 def read_pasted_files(text: str, heading: str, our_names: Collection[str]) -> list[PastedFile]:
-    """Read the box that is called `heading`. `RECEIVED` also takes the output of `ls -l` and `sha256sum`.
+    """Read the box that is called `heading`. `RECEIVED` also takes sizes, and the output of `ls -l` and `sha256sum`.
 
     Raises:
         PasteError: A line is anything but one name or path, or the box's own heading. A name that is not one of
@@ -35,7 +38,7 @@ def read_pasted_files(text: str, heading: str, our_names: Collection[str]) -> li
     """
     is_received = heading == RECEIVED
     other_heading = NEVER_RECEIVED if is_received else RECEIVED
-    patterns = (_NAME_LINE, _LS_LINE, _SHA256SUM_LINE) if is_received else (_NAME_LINE,)
+    patterns = (_NAME_LINE, _SIZE_LINE, _LS_LINE, _SHA256SUM_LINE) if is_received else (_NAME_LINE,)
 
     files = []
     for pasted_line in text.splitlines():
@@ -65,7 +68,7 @@ def _read_line(line: str, patterns: Collection[re.Pattern[str]]) -> PastedFile |
     for pattern in patterns:
         if match := pattern.fullmatch(line):
             parts = match.groupdict()
-            size = int(parts["size"]) if "size" in parts else None
+            size = int(re.sub(r"[,.]", "", parts["size"])) if "size" in parts else None
             sha256 = parts["sha256"].lower() if "sha256" in parts else None
             return PastedFile(get_base_name(parts["path"]), size, sha256)
     return None

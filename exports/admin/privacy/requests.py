@@ -86,6 +86,7 @@ class RequestView(Page[PrivacyRequest]):
         similar = find_similar(shown)
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
 
+        disclosures = find_confirmed_disclosures(shown, max_per_partner=MAX_LOADED)
         notices = self._list_notices()
         is_unplanned = not (shown.planned_at or shown.lifted_at)
         is_unfinished = is_unplanned or shown.status is RequestStatus.IN_PROGRESS
@@ -109,8 +110,10 @@ class RequestView(Page[PrivacyRequest]):
             may_retry=may(self.request, "change_privacyrequest") and any(row.can_retry for row in notices),
             removals=removals,
             is_preparing=is_unfinished and not notices and not removals,
+            # Releases before 2.7 completed a request without a notice about half a file.
+            has_upload_left_behind=not shown.lifted_at and any(disclosure.is_left_behind for disclosure in disclosures),
             **self._get_contacts_context(similar),
-            **get_disclosure_context(shown.tenant_id, find_confirmed_disclosures(shown, max_per_partner=MAX_LOADED)),
+            **get_disclosure_context(shown.tenant_id, disclosures),
             **kwargs,
         )
 

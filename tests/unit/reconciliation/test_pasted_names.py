@@ -9,6 +9,10 @@ from reconciliation.proposals import PastedFile
 SHA256 = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
 BOXES = (RECEIVED, NEVER_RECEIVED)
 DESCRIBED = {
+    "a.csv 64512 bytes": PastedFile("a.csv", size=64_512),
+    "a.csv (64,512 bytes)": PastedFile("a.csv", size=64_512),
+    "inbox/a.csv:\t1.064.512 Bytes": PastedFile("a.csv", size=1_064_512),
+    "a.csv \N{EN DASH} 1 byte": PastedFile("a.csv", size=1),
     "-rw-r--r-- 1 crm crm 81550 Dec 21 06:00 a.csv": PastedFile("a.csv", size=81_550),
     "-rw-r-----. 1 1001  1001      0 Mar  3  2025 a.csv": PastedFile("a.csv", size=0),
     "-rw-r--r--@ 1 pia  staff  12 21 Dec 06:00 inbox/a.csv": PastedFile("a.csv", size=12),
@@ -49,6 +53,9 @@ def test_lines_of_ls_that_name_no_file_are_skipped() -> None:
         "File,Received at",
         "a.csv,",
         "a.csv;0",
+        "a.csv 250",
+        "a.csv 64.5 kbytes",
+        "a.csv 64512 bytes missing",
         "a.csv\t-",
         "a.csv ✗",
         "✗a.csv",
