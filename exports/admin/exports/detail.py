@@ -83,10 +83,12 @@ class OtherSteps(NamedTuple):
 
 def arrange_other_steps(steps: NextSteps, banner: Banner) -> OtherSteps:
     mistake = offer_mistake_report(steps, banner)
-    in_view = steps.harmless[: _count_free_places(banner, mistake)]
+    in_banner = {button.url for button in banner.todo.buttons if isinstance(button, LinkButton)}
+    harmless = [step for step in steps.harmless if step.url not in in_banner]
+    in_view = harmless[: _count_free_places(banner, mistake)]
     return OtherSteps(
         buttons=[_make_button(step, steps) for step in reversed(in_view)],
-        more=[(step.label, step.url) for step in steps.others if step not in in_view],
+        more=[(step.label, step.url) for step in steps.others if step not in in_view and step.url not in in_banner],
         mistake=mistake,
         correction=offer_correction(steps),
     )

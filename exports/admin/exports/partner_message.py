@@ -11,6 +11,7 @@ from django.utils.safestring import SafeString
 
 from exports.admin.base.emails import REPLACE_YOUR_LIST, write_email
 from exports.contracts.versions import read_contract
+from exports.delivery.facts import is_unclear_rejection
 from exports.models import ExportJob
 from exports.queries.delivery_case import find_shared_names
 from exports.queries.deltas import ListRepair
@@ -26,7 +27,9 @@ OTHER_COPY: Final = (
     "Please tell us whether you have that one, and wait for our answer before you use or delete it."
 )
 MAY_BE_INCOMPLETE: Final = "The upload was not confirmed, so your copy may be incomplete."
-ASK_FOR_SIZES: Final = "Your copies may be incomplete, so please also tell us the size of each one in bytes."
+ASK_FOR_SIZES: Final = (
+    "Your copies may be incomplete, so please add the size in bytes after each name, as in “a.csv 1234 bytes”."
+)
 CHECK_THE_LOG: Final = (
     "If it is not in your folder, can your IT check the server's log? Your system may have picked it up."
 )
@@ -103,12 +106,29 @@ def write_arrival_email(history: History) -> str:
         return write_email(f"Did you download {history.name_at_partner}?")
     return write_email(
         _describe_upload(history),
-        f"Did you receive it? {describe_lookalike(history)}".strip(),
+        _ask_about_rejection(history) or f"Did you receive it? {describe_lookalike(history)}".strip(),
         CHECK_THE_LOG,
         MAY_BE_INCOMPLETE if history.partial_file else "",
         "If you have it, please send us the name, the size in bytes and the SHA-256 checksum of your copy.",
         *(f"Did you also receive its control file {name}?" for name in history.control_file_names),
     )
+
+
+def write_rejection_email(history: History) -> str:
+    return write_email(
+        _describe_upload(history),
+        _ask_about_rejection(history),
+        "Did you use any of it, and do you need a new file?",
+    )
+
+
+def _ask_about_rejection(history: History) -> str:
+    """Return an empty string if the partner has rejected nothing."""
+    if history.partner_rejection is None:
+        return ""
+    if is_unclear_rejection(history.partner_rejection):
+        return "Your system has rejected a file of this name. Was it this one? If so, why was it rejected?"
+    return "Your system has rejected it. Can you tell us why?"
 
 
 def write_log_email(histories: Sequence[History]) -> str:

@@ -3,8 +3,11 @@
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from functools import cache
 from typing import NamedTuple
 from uuid import UUID
+
+from django.utils import timezone
 
 from exports.actions.create_replacement import find_refusals
 from exports.actions.request_cancellation import IN_TIME, decide
@@ -26,7 +29,8 @@ from exports.delivery.evidence import Found, PartnerStatement
 from exports.delivery.facts import is_same_file
 from exports.delivery.proof_rules import is_acknowledged
 from exports.delivery.statements import disputes_delivery, find_current_statement
-from exports.models import AttemptProgress, CancellationRequest, DuplicateState, ExportJob
+from exports.files.names import predict_name
+from exports.models import AttemptProgress, CancellationRequest, Destination, DuplicateState, ExportJob
 from exports.queries.attention import find_open_recall, is_dismissed
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.deltas import find_repeating_exports
@@ -74,6 +78,7 @@ class Situation:
         may_have_arrived: Whether nothing proves that no file with its delivery key was sent.
         is_rewound: Whether a database rewind may have lost the record of such a file.
         remedy: What must change before sending it again can succeed.
+        is_next_number_taken: Whether a new export would get the numbered name that this one found at the partner.
         changes_repeated_by: The ID of the delivered export that has the changes of this failed delta.
         repeats: Some of the exports that send the same people.
         rejections: Why the policy would reject it. Only `load_situation()` asks the policy.
@@ -91,6 +96,7 @@ class Situation:
     may_have_arrived: bool = True
     is_rewound: bool = False
     remedy: Remedy | None = None
+    is_next_number_taken: bool = False
     changes_repeated_by: UUID | None = None
     repeats: list[Repeat] = field(default_factory=list)
     rejections: tuple[str, ...] = ()
@@ -129,6 +135,11 @@ class Situation:
     @property
     def is_cancellable(self) -> bool:
         return self.cancellation_outcome in IN_TIME
+
+    @property
+    def is_partner_active(self) -> bool:
+        """Whether neither the partner nor its organization is switched off."""
+        return bool(self.job.tenant.is_active and self.job.destination.is_enabled)
 
     @property
     def is_disputed(self) -> bool:
@@ -173,8 +184,9 @@ class Situation:
         if case is None or not all(other.is_undelivered for other in self.same_key if other is not self):
             return False
         if self.job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case):
-            return False  # The next poll acts on their report, and may find the data file.
-        # An acknowledgment stops any replacement, and a failed export gets no repair.
+            # The next poll acts on their report, and may still deliver the control file. So it is too early to give up.
+            return False
+        # A failed export gets no repair, so only a replacement could bring the file. An acknowledgment stops that too.
         return is_beyond_repair(case) or (self.job.status == Status.FAILED and is_acknowledged(case))
 
     @property
@@ -188,7 +200,8 @@ class Situation:
             if failure.lacks_control_file_for_good:
                 return failure
             if part := failure.history.partial_file:
-                # Here, a `replacement` is one that was stopped as a second copy.
+                # No export of this key has delivered, so a `replacement` must have been stopped as a second copy.
+                # That rules out another one, as an acknowledgment does.
                 if part.is_acknowledged or self.replacement:
                     return failure
                 if part.is_reported and (self.refusal or failure.is_disputed):
@@ -537,6 +550,8 @@ def _add_facts_for_sending_again(situations: list[Situation]) -> None:
     remedies = find_remedies([situation.history for situation in situations])
     repeating = find_repeating_exports([situation.job.id for situation in situations if situation.is_failed_delta])
     other_exports = find_other_exports([situation.mailing for situation in situations])
+    # A taken number fails every export to its partner, so a list would repeat this query for each.
+    predict = cache(_predict_numbered_name)
 
     for situation, others in zip(situations, other_exports, strict=True):
         original_id = situation.job.original_id
@@ -546,3 +561,14 @@ def _add_facts_for_sending_again(situations: list[Situation]) -> None:
         situation.remedy = remedies.get(situation.job.id)
         situation.changes_repeated_by = repeating.get(situation.job.id)
         situation.repeats = others
+        if situation.job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED and (
+            taken := situation.history.name_taken
+        ):
+            situation.is_next_number_taken = predict(situation.job.destination, situation.history.name) in taken.files
+
+
+def _predict_numbered_name(partner: Destination, export_name: str) -> str | None:
+    contract = read_contract(partner.active_contract_id)
+    if contract is None or not name_patterns.is_numbered(contract.file_name):
+        return None
+    return predict_name(partner.id, contract, timezone.now(), export_name)
