@@ -78,7 +78,8 @@ class Situation:
         may_have_arrived: Whether nothing proves that no file with its delivery key was sent.
         is_rewound: Whether a database rewind may have lost the record of such a file.
         remedy: What must change before sending it again can succeed.
-        is_next_number_taken: Whether a new export would get the numbered name that this one found at the partner.
+        is_next_number_taken: Whether the next export would get the numbered name that this one, or its latest
+            replacement, found at the partner.
         changes_repeated_by: The ID of the delivered export that has the changes of this failed delta.
         repeats: Some of the exports that send the same people.
         rejections: Why the policy would reject it. Only `load_situation()` asks the policy.
@@ -561,10 +562,10 @@ def _add_facts_for_sending_again(situations: list[Situation]) -> None:
         situation.remedy = remedies.get(situation.job.id)
         situation.changes_repeated_by = repeating.get(situation.job.id)
         situation.repeats = others
-        if situation.job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED and (
-            taken := situation.history.name_taken
-        ):
-            situation.is_next_number_taken = predict(situation.job.destination, situation.history.name) in taken.files
+
+        latest = situation.same_key[-1].history
+        if latest.job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED and latest.name_taken:
+            situation.is_next_number_taken = predict(latest.job.destination, latest.name) in latest.name_taken.files
 
 
 def _predict_numbered_name(partner: Destination, export_name: str) -> str | None:

@@ -100,7 +100,7 @@ def test_inherited_mapping_holds_exports_until_opt_outs_arrive(shop: LetterShop,
     night = post(shop, write_crm_file(5))
     shop.export()
     assert (night.status, shop.read_files()) == (ImportStatus.WAITING, {})
-    assert "If another source fills this field, import anyway." in night.detail
+    assert "If this file has the current values, change the mapping" in night.detail
 
     confirm(colleague, change_mapping(colleague, night, column_2="do_not_mail"))
     post(shop, write_crm_file(5, 6))

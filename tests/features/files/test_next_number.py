@@ -51,6 +51,14 @@ def test_taken_number_is_skipped_only_on_request(shop: LetterShop) -> None:
     assert shop.read_files() == {"c_001.csv": b"old", "c_002.csv": b"external_id\nann\nbob\n"}
 
 
+def test_original_has_the_same_advice_if_its_replacement_found_the_number_taken(shop: LetterShop) -> None:
+    original = ExportFactory.create(destination=shop.destination, failed=True)
+
+    shop.worker.run(ExportFactory.create(original=original))
+
+    assert "the same number as c_001.csv" in fetch_banner(shop.sign_in_as("Export operators"), original)
+
+
 def test_refused_number_changes_nothing(shop: LetterShop) -> None:
     set_next_number(shop, "40 --confirm")
     refusals = {

@@ -29,7 +29,7 @@ _RULE_INSTRUCTION: Final = (
 )
 _TRIGGER_INSTRUCTION: Final = (
     "If new objects trigger the partner's import, its trigger must include this event. "
-    "One on s3:ObjectCreated:Put alone never fires for our files."
+    "A trigger on s3:ObjectCreated:Put alone never fires for our files."
 )
 _TRUST_INSTRUCTION: Final = "Ask the partner to add this statement to the role's trust policy."
 _INVALID_KEY: Final = {"invalid": "Remove spaces and accented characters."}
