@@ -80,7 +80,8 @@ def _write_headline(topic: Topic) -> str:
 
     subject = topic.partner.name if topic.partner else make_printable(topic.events[0].detail or "")
     if topic.kind.subject == "export":
-        count = len({event.job_id for event in topic.events})  # A hold has a new event whenever its reason changes.
+        # A hold has a new event whenever its reason changes, so the events of one export count once.
+        count = len({event.job_id or event.id for event in topic.events})
         subject = f"{count:,} export{pluralize(count)} to {subject}"
     return f"{title}: {subject}"
 
