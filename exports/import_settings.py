@@ -72,6 +72,17 @@ class ImportSettings(BaseModel):
     decimal_separator: str | None = None
     tag_separator: str | None = None
 
+    @property
+    def known_columns(self) -> set[str]:
+        """The ID column, and those that are imported or ignored on purpose. A file's other columns are unknown."""
+        if self.id_column is None:
+            return set(self.columns)
+        return {*self.columns, self.id_column}
+
+    @property
+    def imported_columns(self) -> set[str]:
+        return {name for name, key in self.columns.items() if key}
+
     def sort_columns(self, headers: Iterable[str]) -> list[str]:
         """Sort mapped columns by field, and those of one field by preference.
 

@@ -1,5 +1,6 @@
 """Finds the conditions that test a tenant's fields, so that an import can say which partners it affects."""
 
+from collections import defaultdict
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 from uuid import UUID
@@ -30,6 +31,14 @@ def list_field_uses(tenant_id: UUID) -> Iterator[FieldUse]:
     for schedule in enabled.select_related("selection", "destination"):
         for condition in walk(list_valid_conditions(schedule.selection)):
             yield FieldUse(condition, schedule.destination.name, schedule.time_zone, is_in_contract=False)
+
+
+def group_field_uses(tenant_id: UUID) -> defaultdict[str, list[FieldUse]]:
+    """Return `list_field_uses()` by field key."""
+    uses = defaultdict(list)
+    for use in list_field_uses(tenant_id):
+        uses[use.condition.field].append(use)
+    return uses
 
 
 def describe_uses(uses: Collection[FieldUse], subject: str = "this field") -> str:

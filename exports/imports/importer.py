@@ -9,7 +9,6 @@ from exports.imports.lease import Progress
 from exports.imports.reading.tables import Table
 from exports.imports.report import Report
 from exports.models import ContactImport
-from exports.models.import_fields import Risk
 from exports.sql import execute
 
 PING_SECONDS: Final = 10
@@ -53,13 +52,6 @@ class Importer(ABC):
     @abstractmethod
     def apply(self, table: Table) -> Report:
         """Make the changes, in the runner's transaction. A preview rolls them back, as does a report with risks."""
-
-    def check_settings(self, _table: Table, _report: Report) -> list[Risk]:
-        """Return the risks of changed settings.
-
-        Any risk from `apply()` suppresses the check for unusual deletions. These must not, so they are added after it.
-        """
-        return []
 
     def on_completed(self, report: Report) -> None:  # noqa: B027 - optional
         """Run in the transaction that commits the changes."""

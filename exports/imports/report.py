@@ -80,6 +80,8 @@ class Report:
     columns: dict[str, ColumnReport] = field(default_factory=dict)
     problems: list[dict[str, int | str]] = field(default_factory=list)
     risks: list[Risk] = field(default_factory=list)
+    mapping_risks: list[Risk] = field(default_factory=list)
+    """The runner adds these to `risks` after its check for unusual deletions, which any other risk suppresses."""
     joined_columns: set[str] = field(default_factory=set)
     """The columns that are read as a part of another, and so are not ignored even without a field."""
     deleted_numbers: list[int] = field(default_factory=list)
@@ -162,7 +164,7 @@ class Report:
         if settings.date_order in _DATE_ORDERS:
             layout.append(_DATE_ORDERS[settings.date_order])
 
-        used = {name for name, key in settings.columns.items() if key} | self.joined_columns
+        used = settings.imported_columns | self.joined_columns
         ignored = [name for name in table.header if name not in used and name != settings.id_column]
         return {
             **counts,

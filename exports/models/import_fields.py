@@ -20,8 +20,10 @@ class Risk:
     """A reason for a user to confirm an import.
 
     Attributes:
+        note: What explains the `summary`. The import's page shows each of its lines as a paragraph.
         field: With `effect`, it names the count that the risk refers to, if any.
-        frozen_field: The key of the field that an inherited mapping no longer updates, if that is the risk.
+        frozen_field: The key of the field whose column is disputed, if that is the risk. A completed import that
+            has this risk and does not fill the field records its sender's answer.
     """
 
     summary: str
@@ -31,7 +33,7 @@ class Risk:
     frozen_field: str = ""
 
     def __str__(self) -> str:
-        return f"{self.summary} {self.note}".strip()
+        return " ".join([self.summary, *self.note.splitlines()]).strip()
 
 
 @dataclass(frozen=True, slots=True)

@@ -463,6 +463,11 @@ class ContactImport(models.Model):
         return f"Import {self.id.hex[:8]}"
 
     @property
+    def header(self) -> set[str]:
+        """The names of all columns in the file of a previewed or completed import."""
+        return self.settings.known_columns.union(self.ignored_columns)
+
+    @property
     def data_time(self) -> datetime:
         """The time that decides whether the import's data is newer than other data."""
         if self.as_of and self.source in {ImportSource.API, ImportSource.COMMAND}:

@@ -1,5 +1,6 @@
 """Formats notification events as JSON for API clients, and as summaries for email and chat."""
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -25,6 +26,8 @@ MAX_DETAIL_LENGTH = 500
 MAX_NAMED_EXPORTS = 5
 """In one email, over all its summaries."""
 EXPORT_LINK_LABEL = "This export"
+_SENTENCE_BREAK = re.compile(r"(?<=\.) (?![^“]*”)")
+"""A space after a full stop, except in a quoted name such as “Tel. privat”."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +86,8 @@ def _write_headline(topic: Topic) -> str:
         # A hold has a new event whenever its reason changes, so the events of one export count once.
         count = len({event.job_id or event.id for event in topic.events})
         subject = f"{count:,} export{pluralize(count)} to {subject}"
+    elif topic.kind is FeedKind.IMPORT_WAITING:  # The rest of its detail is advice, which its page has.
+        subject = _SENTENCE_BREAK.split(subject)[0]
     return f"{title}: {subject}"
 
 

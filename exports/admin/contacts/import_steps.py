@@ -191,7 +191,7 @@ def _describe_queued(record: ContactImport) -> Paragraph:
 
 def _describe_preview(record: ContactImport) -> Iterator[Paragraph]:
     if record.risks:
-        *others, last = [Paragraph(risk.summary, risk.note) for risk in record.risks]
+        *others, last = _describe_risks(record)
         yield from others
         yield Paragraph(last.headline, f"{last.text} {NOTHING_YET}")
     else:
@@ -202,6 +202,13 @@ def _describe_preview(record: ContactImport) -> Iterator[Paragraph]:
         yield Paragraph(text=f"Contacts that are not in this file will be {fate}.")
     if record.overwrites_newer:
         yield Paragraph("This file will overwrite newer data, including any opt-outs.")
+
+
+def _describe_risks(record: ContactImport) -> Iterator[Paragraph]:
+    for risk in record.risks:
+        first_line, *lines = risk.note.split("\n")
+        yield Paragraph(risk.summary, first_line)
+        yield from (Paragraph(text=line) for line in lines)
 
 
 def _warn_of_skipping(record: ContactImport) -> str:
