@@ -1,5 +1,6 @@
 """We take over from a script that has left numbered files at the partner, and continue its sequence."""
 
+from datetime import UTC, datetime
 from io import StringIO
 
 import pytest
@@ -57,6 +58,18 @@ def test_original_has_the_same_advice_if_its_replacement_found_the_number_taken(
     shop.worker.run(ExportFactory.create(original=original))
 
     assert "the same number as c_001.csv" in fetch_banner(shop.sign_in_as("Export operators"), original)
+
+
+def test_dated_number_is_set_for_the_contracts_day(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    # This zone has another date than UTC, and is at least an hour from its midnight. The names invert the signs.
+    zone = "Etc/GMT-14" if datetime.now(UTC).hour >= 11 else "Etc/GMT+12"
+    shop = LetterShop(partner, local_worker, ANN_AND_BOB, file_name="c_{yyyy}{mm}{dd}_{nnn}.csv", time_zone=zone)
+
+    set_next_number(shop, "42 --confirm")
+    shop.export()
+
+    (name,) = shop.read_files()
+    assert name.endswith("_042.csv")
 
 
 def test_refused_number_changes_nothing(shop: LetterShop) -> None:
