@@ -4,7 +4,6 @@ It shows a setup checklist, items that need attention, statistics, and each part
 """
 
 from dataclasses import dataclass, replace
-from datetime import timedelta
 from typing import Any, Final
 from uuid import UUID
 
@@ -13,7 +12,6 @@ from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models import Case, OuterRef, QuerySet, Subquery, TextField, Value, When
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
-from django.utils import timezone
 
 from exports.access import TenantScope, name_roles
 from exports.actions.change_contract import is_tested
@@ -43,7 +41,7 @@ from exports.contracts.versions import load_versions
 from exports.models import AuthorizedFile, ContactStore, Destination, DestinationContract, ExportJob, Schedule, Tenant
 from exports.notifications.sending import find_unreachable
 from exports.queries.attention import find_proposals
-from exports.queries.exports import IS_NOT_NEEDED
+from exports.queries.exports import IS_NOT_NEEDED, match_sent_in_last_day
 from exports.states import UNFINISHED, Status
 
 MAX_ITEMS: Final = 6
@@ -125,7 +123,7 @@ def _build_overview_context(request: HttpRequest) -> dict[str, Any]:
         "items": items,
         "attention_count": refresh_item_count(request),
         "has_more_items": count_unlisted(request, items) > 0,
-        "delivered": delivered.filter(created_at__gte=timezone.now() - timedelta(days=1)).count(),
+        "delivered": delivered.filter(match_sent_in_last_day(scope)).count(),
         "in_progress": exports.filter(status__in=UNFINISHED).count(),
         "contacts": contacts,
         "imported_at": max((store.imported_at for store in stores if store.imported_at), default=None),

@@ -9,6 +9,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Final, NamedTuple, Self
 
+from django.template.defaultfilters import pluralize
 from pydantic import BaseModel, ConfigDict
 
 from exports.contacts.conditions import DATE_WINDOWS, FilterEntry, find_list_conditions, walk
@@ -67,8 +68,8 @@ _DESCRIPTIONS: Final = {
     Check.SIZE_CHANGED: (
         "The number of selected contacts changed from {reference:,} to {value:,} since the last delivery."
     ),
-    Check.MANY_REMOVALS: "The file removes {value:,} of the partner's {reference:,} contacts.",
-    Check.INVALID_VALUES: "The field {field} is invalid for {value:,} of {reference:,} contacts.",
+    Check.MANY_REMOVALS: "The file removes {value:,} of the partner's {reference:,} contact{reference_s}.",
+    Check.INVALID_VALUES: "The field {field} is invalid for {value:,} of {reference:,} contact{reference_s}.",
     Check.TOO_LONG: "Values in the column {field} are too long ({value:,}). Releasing the export cuts them.",
     Check.STALE_IMPORT: "The imported data is over {value:,} h old; the contract allows {reference:,} h.",
     Check.NO_IMPORT: "The contract requires a recent import, but no import has completed.",
@@ -77,7 +78,8 @@ _DESCRIPTIONS: Final = {
     Check.IMPORT_WAITING: "An import needed confirmation and has not completed, so {imported} may be out of date.",
     Check.IMPORT_FAILED: "An unattended import failed, so {imported} may be out of date.",
     Check.FEW_EXCLUDED: (
-        "The step “{field}” leaves out {value:,} contacts. At its earlier share, it would leave out {reference:,}."
+        "The step “{field}” leaves out {value:,} contact{value_s}. "
+        "At its earlier share, it would leave out {reference:,}."
     ),
 }
 _NO_DEFAULT_COUNTRY: Final = (
@@ -132,7 +134,9 @@ class Finding(BaseModel):
 
     def describe(self) -> str:
         imported = f"the list “{self.field}”" if self.field else "the contacts"
-        description = _DESCRIPTIONS[self.check].format(**self.model_dump(), imported=imported)
+        description = _DESCRIPTIONS[self.check].format(
+            **self.model_dump(), imported=imported, value_s=pluralize(self.value), reference_s=pluralize(self.reference)
+        )
         if self.lacks_default_country:
             return f"{description} {_NO_DEFAULT_COUNTRY}"
         if self.counts_anniversaries:

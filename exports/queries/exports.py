@@ -3,10 +3,12 @@
 import logging
 import re
 from collections.abc import Iterable
+from datetime import timedelta
 from uuid import UUID
 
 from django.db.models import BooleanField, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Value, Window
 from django.db.models.functions import Greatest, Lower, RowNumber
+from django.utils import timezone
 from structlog.contextvars import bind_contextvars
 
 from exports.access import Rows, TenantScope
@@ -58,6 +60,12 @@ def any_of(column: str, ids: Iterable[UUID] | Iterable[int]) -> Func:
 
 def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
     return scope.narrow(ExportJob.objects.select_related("tenant", "destination"))
+
+
+def match_sent_in_last_day(scope: TenantScope) -> Q:
+    """Return the condition for the exports whose sending began in the last 24 hours, whenever they were requested."""
+    partners = scope.narrow(Destination.objects.all())  # The index on that time begins with the partner.
+    return Q(destination__in=partners, delivery_authorized_at__gte=timezone.now() - timedelta(days=1))
 
 
 def has_unfinished_exports(scope: TenantScope) -> bool:

@@ -1,7 +1,6 @@
 """The form that filters exports for the export list, the CSV download and bulk actions."""
 
 from collections.abc import Mapping
-from datetime import timedelta
 from functools import reduce
 from operator import or_
 from typing import Any, Final, NamedTuple
@@ -10,7 +9,6 @@ from django import forms
 from django.core.exceptions import BadRequest
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest, QueryDict
-from django.utils import timezone
 
 from exports.access import TenantScope
 from exports.admin.base.access import PAGE_TENANT_PARAMETER, TENANT_FIELD, selected_scope, tenant_scope
@@ -19,7 +17,14 @@ from exports.admin.base.lists import CURSOR_VAR
 from exports.admin.status_text import BADGES
 from exports.models import Destination, ExportJob, Tenant
 from exports.queries.attention import find_undecided_exports
-from exports.queries.exports import IS_NOT_NEEDED, any_of, match_creators, search_exports, visible_exports
+from exports.queries.exports import (
+    IS_NOT_NEEDED,
+    any_of,
+    match_creators,
+    match_sent_in_last_day,
+    search_exports,
+    visible_exports,
+)
 from exports.states import UNFINISHED, Status
 
 
@@ -76,7 +81,9 @@ class ExportFilterForm(DateRangeForm):
     tenant = forms.ModelChoiceField(
         Tenant.objects.none(), to_field_name="slug", label="Organization", required=False, widget=forms.HiddenInput
     )
-    age = forms.ChoiceField(label="Created", choices={"day": "Last 24 hours"}, required=False, widget=forms.HiddenInput)
+    age = forms.ChoiceField(
+        label="Sending began", choices={"day": "Last 24 hours"}, required=False, widget=forms.HiddenInput
+    )
     attention = forms.ChoiceField(
         label="Needs attention", choices={"yes": "Yes"}, required=False, widget=forms.HiddenInput
     )
@@ -130,7 +137,7 @@ class ExportFilterForm(DateRangeForm):
         if values["created_by"]:
             rows = rows.filter(created_by__in=match_creators(values["created_by"]))
         if values["age"]:
-            rows = rows.filter(created_at__gte=timezone.now() - timedelta(days=1))
+            rows = rows.filter(match_sent_in_last_day(self.scope))
         if values["attention"]:
             rows = rows.filter(any_of("id", find_undecided_exports(self.scope)))
         if values["q"]:

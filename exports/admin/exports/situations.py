@@ -85,7 +85,7 @@ class Situation:
         rejections: Why the policy would reject it. Only `load_situation()` asks the policy.
 
     Those from `refusal` to `repeats` are loaded only for an export that may not have delivered, and has no
-    `replacement` or has an `incomplete_failure`.
+    `replacement` or has an `incomplete_failure`. `repeats` are also loaded if `may_be_superseded`.
     """
 
     history: History
@@ -449,16 +449,26 @@ class Situation:
         return contract is not None and name_patterns.is_predictable(contract.file_name)
 
     @property
+    def may_be_superseded(self) -> bool:
+        """Whether it is a rejected delivery or a waiting replacement, whose reader must know of a `later_export`."""
+        if self.job.status == Status.COMPLETED:
+            return self.history.partner_rejection is not None
+        return self.stoppable_replacement is self and not self.is_not_needed
+
+    @property
     def later_export(self) -> Repeat | None:
         """An export of the same people that is still to be sent, or was sent after this one was asked for."""
         if self.changes_repeated_by:
             return None
+        rejected_at = self.history.rejected_at if self.job.status == Status.COMPLETED else None
         later = []
         for repeat in self.repeats:
             other = repeat.job
             if other.original_id == self.job.original_id:
                 continue
             if other.status in DROPPED:  # Nobody knows when it was sent.
+                continue
+            if rejected_at and other.created_at < rejected_at:  # It is no answer to the rejection.
                 continue
             sent_at = other.delivery_authorized_at
             if self.awaits_next_delta and other.status == Status.COMPLETED:  # It was built too early to have them.
@@ -531,15 +541,22 @@ def load_situations(jobs: Sequence[ExportJob]) -> list[Situation]:
         situations[job_id] = Situation(history, badge, holds, same_key, withdrawals.get(history.job.original_id))
         same_key.append(situations[job_id])
 
+    requested = [situations[job.id] for job in jobs]
     unsettled = []
-    for job in jobs:
-        situation = situations[job.id]
-        may_be_undelivered = situation.is_undelivered or job.status == Status.OUTCOME_UNKNOWN
+    for situation in requested:
+        may_be_undelivered = situation.is_undelivered or situation.job.status == Status.OUTCOME_UNKNOWN
         if may_be_undelivered and (situation.replacement is None or situation.incomplete_failure):
             unsettled.append(situation)
     if unsettled:
         _add_facts_for_sending_again(unsettled)
-    return [situations[job.id] for job in jobs]
+    _add_repeats([*unsettled, *(situation for situation in requested if situation.may_be_superseded)])
+    return requested
+
+
+def _add_repeats(situations: list[Situation]) -> None:
+    other_exports = find_other_exports([situation.mailing for situation in situations])
+    for situation, others in zip(situations, other_exports, strict=True):
+        situation.repeats = others
 
 
 def _add_facts_for_sending_again(situations: list[Situation]) -> None:
@@ -550,18 +567,16 @@ def _add_facts_for_sending_again(situations: list[Situation]) -> None:
     refusals = find_refusals([situation.original.job for situation in situations if situation.has_replaceable_status])
     remedies = find_remedies([situation.history for situation in situations])
     repeating = find_repeating_exports([situation.job.id for situation in situations if situation.is_failed_delta])
-    other_exports = find_other_exports([situation.mailing for situation in situations])
     # A taken number fails every export to its partner, so a list would repeat this query for each.
     predict = cache(_predict_numbered_name)
 
-    for situation, others in zip(situations, other_exports, strict=True):
+    for situation in situations:
         original_id = situation.job.original_id
         situation.may_have_arrived = original_id not in unsent
         situation.is_rewound = original_id in rewound
         situation.refusal = refusals.get(original_id, "")
         situation.remedy = remedies.get(situation.job.id)
         situation.changes_repeated_by = repeating.get(situation.job.id)
-        situation.repeats = others
 
         latest = situation.same_key[-1].history
         if latest.job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED and latest.name_taken:

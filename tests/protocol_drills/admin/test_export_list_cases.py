@@ -61,12 +61,23 @@ def test_search_finds_exports_by_the_start_of_their_file_names(viewer: RoleClien
     assert list_export_ids(viewer, q="202601.csv") == []
 
 
+def test_files_of_the_last_day_count_from_their_sending(viewer: RoleClient, destination: Destination) -> None:
+    planned, old = ExportFactory.create_batch(2, destination=destination, completed=True)
+    ExportJob.objects.update(created_at="2020-01-31T23:30Z")
+    ExportJob.objects.filter(id=old.id).update(delivery_authorized_at="2020-01-31T23:31Z")
+
+    overview = viewer.get("/admin/")
+
+    assert overview.context["delivered"] == 1
+    assert "?status=Completed&amp;age=day" in overview.text
+    assert list_export_ids(viewer, status="Completed", age="day") == [str(planned.id)]
+
+
 def test_date_range_is_inclusive_and_uses_the_local_time_zone(viewer: RoleClient, destination: Destination) -> None:
     old = ExportFactory.create(destination=destination)
-    new = ExportFactory.create(destination=destination)
+    ExportFactory.create(destination=destination)
     ExportJob.objects.filter(id=old.id).update(created_at="2020-01-31T23:30Z")
 
-    assert list_export_ids(viewer, age="day") == [str(new.id)]
     assert list_export_ids(viewer, start="2020-01-31", end="2020-01-31") == [str(old.id)]
     viewer.cookies["timezone"] = "Europe/Berlin"
     assert list_export_ids(viewer, end="2020-01-31") == []

@@ -97,3 +97,9 @@ def test_step_after_a_date_window_is_rarely_held_by_chance_but_is_when_it_breaks
 
     assert sum(any(check_step(now, before)) for before, now in pairwise(weeks)) <= 4, "once in five years"
     assert all(any(check_step(measure(0), before)) for before in weeks if before.excluded >= 10)
+
+
+@pytest.mark.parametrize("check", [Check.FEW_EXCLUDED, Check.MANY_REMOVALS, Check.INVALID_VALUES])
+def test_one_contact_is_described_in_the_singular(check: Check) -> None:
+    assert "1 contact." in Finding(check=check, value=1, reference=1).describe()
+    assert "2 contacts." in Finding(check=check, value=2, reference=2).describe()
