@@ -74,7 +74,7 @@ class ImportSettings(BaseModel):
 
     @property
     def known_columns(self) -> set[str]:
-        """The ID column, and those that are imported or ignored on purpose. A file's other columns are unknown."""
+        """The ID column, and those that are mapped to a field or to none. A file's other columns are unknown."""
         if self.id_column is None:
             return set(self.columns)
         return {*self.columns, self.id_column}

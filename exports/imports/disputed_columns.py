@@ -4,9 +4,9 @@ Ignoring a current column loses opt-outs, and importing a stale copy undoes them
 a file has, so the question gives both answers, each with its condition. This is rule 3 of `earlier_mappings`.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from exports.contacts.fields import get_fields
 from exports.import_settings import ImportSettings
@@ -18,6 +18,58 @@ from exports.models import ContactField, ContactImport, ImportSource
 from exports.models.import_fields import Risk
 from exports.queries.evidence_text import format_actor
 from exports.support.dates import format_zoned
+
+
+class _Question(NamedTuple):
+    """The templates of a risk. `advice` has a line for each answer."""
+
+    summary: str
+    own_use: str
+    other_use: str
+    advice: str
+
+
+_NOT_UPDATED: Final = "{field} would not be updated from this file."
+_IGNORED: Final = "Its column {column} would be ignored."
+_USED_BEFORE: Final = _Question(
+    summary=_NOT_UPDATED,
+    own_use=_IGNORED,
+    other_use="But files with these columns used to update the field, last in {other}.",
+    advice=(
+        "If this file has the current values, change the mapping of that column back to {field}. "
+        "While it is ignored, new opt-outs and other changes in it are lost.\n"
+        "Import anyway only if the column is a stale copy, and another source keeps the field current."
+    ),
+)
+_USED_ELSEWHERE: Final = _Question(
+    summary=_NOT_UPDATED,
+    own_use=_IGNORED,
+    other_use="No recent file with these columns has updated the field. Another kind of file updated it: {other}.",
+    advice=(
+        "If those other files still come, and keep {field} current, import anyway. The field then stays as it is.\n"
+        "Change the mapping only if this file has the current values, which would otherwise be lost. "
+        "Mapping a stale copy to {field} undoes newer changes, such as opt-outs."
+    ),
+)
+_IGNORED_ELSEWHERE: Final = _Question(
+    summary="{field} would be updated from a new kind of file.",
+    own_use="Its column {column} would be imported.",
+    other_use="But a wider file's column of that name was ignored, in {other}.",
+    advice=(
+        "If this file has the same stale copy, change the mapping of that column to “No field”. "
+        "Importing a stale copy undoes newer changes, such as opt-outs.\n"
+        "Import anyway only if this file has the current values, which would otherwise be lost."
+    ),
+)
+_REDIRECTED: Final = _Question(
+    summary=_NOT_UPDATED,
+    own_use="Its column {column} would go to {own_field}.",
+    other_use="A column of that name went to {field} in {other}.",
+    advice=(
+        "If this file's column belongs in {own_field}, import anyway.\n"
+        "If it belongs in {field} and has the current values, change the mapping, or its changes are lost."
+    ),
+)
 
 
 class _Dispute(NamedTuple):
@@ -43,7 +95,7 @@ def check_disputed_columns(history: MappingHistory, settings: ImportSettings) ->
     columns = [name for name in history.header if simplify(name) not in named]
     disputes = list(_find_unused_columns(history, settings, columns))
     if not record.needs_review and not history.same_header:
-        disputes += _find_stale_columns(history, settings, columns)
+        disputes += _find_columns_ignored_elsewhere(history, settings, columns)
     if not disputes:
         return []
 
@@ -53,7 +105,7 @@ def check_disputed_columns(history: MappingHistory, settings: ImportSettings) ->
     for dispute in disputes:
         field = fields.get(dispute.key)
         if field and (field.opt_out_value or uses[field.key]):
-            risks.append(_write_question(history, settings, dispute, field, uses[field.key]))
+            risks.append(_write_question(history, settings, dispute, fields, uses[field.key]))
     return risks
 
 
@@ -83,7 +135,7 @@ def _find_accepted_keys(history: MappingHistory, settings: ImportSettings) -> se
     return accepted
 
 
-def _find_stale_columns(
+def _find_columns_ignored_elsewhere(
     history: MappingHistory, settings: ImportSettings, columns: Sequence[str]
 ) -> Iterator[_Dispute]:
     """Yield a dispute for each of `columns` that this import uses, although a wider file has ignored it."""
@@ -96,47 +148,57 @@ def _find_stale_columns(
 
 
 def _write_question(
-    history: MappingHistory, settings: ImportSettings, dispute: _Dispute, field: ContactField, uses: Sequence[FieldUse]
+    history: MappingHistory,
+    settings: ImportSettings,
+    dispute: _Dispute,
+    fields: Mapping[str, ContactField],
+    uses: Sequence[FieldUse],
 ) -> Risk:
-    column = dispute.column
-    own_key = settings.columns.get(column, "")
-    if own_key == field.key:
-        summary = f"“{field.label}” would be updated from a new kind of file."
-        treatment = f"Its column “{column}” would be imported."
-        contrast = "The column was ignored"
-        if_current = "import anyway"
-        if_stale = "change the mapping of that column to “No field”"
-    else:
-        summary = f"“{field.label}” would not be updated from this file."
-        treatment = f"Its column “{column}” would {'go to another field' if own_key else 'be ignored'}."
-        contrast = "The column did update the field"
-        if_current = f"change the mapping of that column to “{field.label}”"
-        if_stale = "import anyway"
-
+    own_key = settings.columns.get(dispute.column)
+    question = _choose_question(history, dispute, own_key)
+    origin = _find_origin(history, settings, dispute.column)
+    label = f"“{fields[dispute.key].label}”"
+    names = {
+        "field": label,
+        "column": f"“{dispute.column}”",
+        "own_field": f"“{fields[own_key].label}”" if own_key else "",
+        "other": _name_import(dispute.other),
+    }
+    inheritance = f"That mapping comes from {_name_import(origin)}." if origin else ""
     paragraphs = (
-        f"{treatment} {describe_uses(uses, f'“{field.label}”')}".strip(),
-        _say_where_choice_comes_from(history, column, own_key),
-        f"{contrast} in {_name_import(history, dispute.other)}.",
-        f"If this file has the current values, {if_current}. Otherwise, changes such as opt-outs do not arrive.",
-        f"If another source keeps the field current, {if_stale}. Otherwise, stale values can undo opt-outs.",
-        "If you do not know, ask whoever sends this file. Later files with the same columns inherit the mapping.",
+        f"It was sent by {_name_sender(history.record)}. {describe_uses(uses, label)}",
+        f"{question.own_use.format_map(names)} {inheritance}",
+        question.other_use.format_map(names),
+        question.advice.format_map(names),
+        "Later files with the same columns inherit the mapping.",
     )
-    return Risk(summary, "\n".join(filter(None, paragraphs)), frozen_field=field.key)
+    note = "\n".join(paragraph.strip() for paragraph in paragraphs)
+    return Risk(question.summary.format_map(names), note, frozen_field=dispute.key)
 
 
-def _say_where_choice_comes_from(history: MappingHistory, column: str, key: str) -> str:
-    """Return an empty string if the choice is not inherited: a user has made it, or it follows the column's name."""
+def _choose_question(history: MappingHistory, dispute: _Dispute, own_key: str | None) -> _Question:
+    if own_key == dispute.key:
+        return _IGNORED_ELSEWHERE
+    if own_key:
+        return _REDIRECTED
+    return _USED_BEFORE if dispute.other in history.same_header else _USED_ELSEWHERE
+
+
+def _find_origin(history: MappingHistory, settings: ImportSettings, column: str) -> ContactImport | None:
+    """Return the import from which a column has its mapping. There is none if a user has just chosen that."""
     is_upload = history.record.source == ImportSource.CONSOLE
     origin = (is_upload and find_repeated(history)) or history.closest
-    if origin is None or origin.settings.columns.get(column, "") != key:
-        return ""
-    return f"This mapping comes from {_name_import(history, origin)}."
+    if origin and origin.settings.columns.get(column) == settings.columns.get(column):
+        return origin
+    return None
 
 
-def _name_import(history: MappingHistory, earlier: ContactImport) -> str:
-    """Return a phrase such as "the upload “a.csv” by ann on 2 Jan 2027 09:00 UTC, which had other columns"."""
-    kind = "upload" if earlier.source == ImportSource.CONSOLE else "import"
-    name = f"the {kind} “{earlier.name}”" if earlier.name else str(earlier)
-    sender = "the command line" if earlier.source == ImportSource.COMMAND else format_actor(earlier.created_by)
-    columns = "the same columns as this file" if earlier in history.same_header else "other columns"
-    return f"{name} by {sender} on {format_zoned(earlier.created_at.astimezone(UTC))}, which had {columns}"
+def _name_import(record: ContactImport) -> str:
+    """Return a phrase such as "the upload “a.csv” by ann on 2 Jan 2027 09:00 UTC"."""
+    kind = "upload" if record.source == ImportSource.CONSOLE else "import"
+    name = f"the {kind} “{record.name}”" if record.name else str(record)
+    return f"{name} by {_name_sender(record)} on {format_zoned(record.created_at.astimezone(UTC))}"
+
+
+def _name_sender(record: ContactImport) -> str:
+    return "the command line" if record.source == ImportSource.COMMAND else format_actor(record.created_by)

@@ -7,20 +7,21 @@ from collections.abc import Mapping, Sequence
 from itertools import chain
 
 from exports.contacts.fields import get_fields
-from exports.import_settings import AUTOMATIC, ImportSettings
+from exports.import_settings import ImportSettings
 from exports.imports.earlier_mappings import MappingHistory
 from exports.imports.field_uses import FieldUse, describe_uses, group_field_uses
-from exports.models import ContactField, ImportMode
+from exports.models import ContactField, ContactImport, ImportMode
 from exports.models.import_fields import Risk
 
 
 def check_missing_columns(history: MappingHistory, settings: ImportSettings) -> Risk | None:
     """Return a risk if an import with the resolved `settings` lacks columns that it is expected to have."""
     record = history.record
-    before = _find_expected_mapping(history)
-    if before is AUTOMATIC:
+    previous = _find_previous_import(history)
+    if previous is None:
         return None
 
+    before = previous.settings
     ignored = record.settings.columns
     fields = get_fields(record.tenant_id)
     lost = fields.keys() - settings.columns.values()
@@ -44,15 +45,17 @@ def check_missing_columns(history: MappingHistory, settings: ImportSettings) -> 
     return Risk(summary, f"Their fields will keep their old values. {_advise_on_missing_columns(uses, fields)}")
 
 
-def _find_expected_mapping(history: MappingHistory) -> ImportSettings:
-    """Return the mapping whose fields the import should fill, or `AUTOMATIC` if nothing is expected of it."""
+def _find_previous_import(history: MappingHistory) -> ContactImport | None:
+    """Return the import whose fields this one is expected to fill, if there is one."""
     record = history.record
     if record.sync_id:
-        return history.imports[0].settings if history.imports else AUTOMATIC
+        return next(iter(history.imports), None)
     if record.mode == ImportMode.FULL and history.last_full_import:
-        return history.last_full_import.settings
-    # An unattended merge may update only some of the fields.
-    return history.settings if record.needs_review else AUTOMATIC
+        return history.last_full_import
+    if not record.needs_review:  # An unattended merge may update only some of the fields.
+        return None
+    # For a new header, `closest` prefers an import that misses nothing, which would hide a renamed column.
+    return history.closest if history.same_header else history.find_largest_overlap()
 
 
 def _advise_on_missing_columns(uses: Mapping[str, Sequence[FieldUse]], fields: Mapping[str, ContactField]) -> str:

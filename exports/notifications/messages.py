@@ -86,7 +86,7 @@ def _write_headline(topic: Topic) -> str:
         # A hold has a new event whenever its reason changes, so the events of one export count once.
         count = len({event.job_id or event.id for event in topic.events})
         subject = f"{count:,} export{pluralize(count)} to {subject}"
-    elif topic.kind is FeedKind.IMPORT_WAITING:  # The rest of its detail is advice, which its page has.
+    elif topic.kind is FeedKind.IMPORT_WAITING:  # Its page has all reasons, and advice that must not be cut short.
         subject = _SENTENCE_BREAK.split(subject)[0]
     return f"{title}: {subject}"
 

@@ -71,7 +71,9 @@ def change_mapping(user: RoleClient, record: ContactImport, **mapping: str) -> C
 def confirm(user: RoleClient, record: ContactImport) -> None:
     assert record.status == ImportStatus.WAITING
     submit_form(user, f"/admin/imports/{record.id}/", action="confirm")
-    assert run_latest().status == ImportStatus.COMPLETED
+    run_imports()
+    record.refresh_from_db()
+    assert record.status == ImportStatus.COMPLETED
 
 
 def post(shop: LetterShop, text: str, **query: str) -> ContactImport:
@@ -216,18 +218,22 @@ def test_changed_mapping_does_not_hide_that_a_file_is_cut_short(shop: LetterShop
 
 def test_shop_keeps_its_mapping_after_the_crms_next_import(shop: LetterShop, colleague: RoleClient) -> None:
     confirm(colleague, upload(colleague, NARROW_SHOP, name="shop.csv", column_2=""))
+    confirm(colleague, run_command(shop, NARROW_SHOP))
+    post(shop, write_crm_file(5))
+
+    assert run_command(shop, NARROW_SHOP).status == ImportStatus.COMPLETED
+    assert find_left_out(shop) == {0, 5}
+
+
+def test_script_is_asked_although_an_upload_has_set_it_up(shop: LetterShop, colleague: RoleClient) -> None:
+    confirm(colleague, upload(colleague, NARROW_SHOP, name="shop.csv", column_2=""))
     crm = post(shop, write_crm_file(5))
 
-    first = run_command(shop, NARROW_SHOP)  # The upload's confirmation is not the script's answer.
-    page = read_page(colleague, first)
-    confirm(colleague, first)
-    post(shop, write_crm_file(5, 6))
-    run_command(shop, NARROW_SHOP)
+    page = read_page(colleague, run_command(shop, NARROW_SHOP))
 
-    assert find_left_out(shop) == {0, 5, 6}
     uploader = ContactImport.objects.get(name="shop.csv").created_by.removeprefix("user:")
     assert f"comes from the upload “shop.csv” by {uploader} on" in page
-    assert f"{crm} by crm (API client) on {crm.created_at:%-d %b %Y %H:%M} UTC, which had other columns" in page
+    assert f"Another kind of file updated it: {crm} by crm (API client) on {crm.created_at:%-d %b %Y %H:%M} UTC" in page
     assert "no longer" not in page
 
 
@@ -239,7 +245,7 @@ def test_question_names_the_last_such_file_that_filled_the_field(shop: LetterSho
     page = read_page(colleague, post(shop, write_crm_file(5)))
 
     assert "comes from the import “contacts.csv” by the command line" in page
-    assert f"{crm} by crm (API client) on {crm.created_at:%-d %b %Y %H:%M} UTC, which had the same columns" in page
+    assert f"used to update the field, last in {crm} by crm (API client)" in page
 
 
 def test_email_about_the_question_has_one_sentence_as_its_subject(shop: LetterShop) -> None:
@@ -275,11 +281,12 @@ def test_history_is_limited_but_keeps_what_a_person_has_decided(
     assert read_values(shop.tenant, "birthday", normalized=True)["30"] == "1990-02-01"
 
 
-def test_history_is_read_once_for_each_run(shop: LetterShop) -> None:
+def test_history_is_read_once_for_each_run_or_page(colleague: RoleClient) -> None:
     with capture_queries(*ALIASES) as queries:
-        import_text(shop.tenant, write_crm_file(5), "--check")
+        confirm(colleague, upload(colleague, ONE_ROW))
 
-    assert len([query for query in queries if '"ignored_columns"' in query.text]) == 1
+    # The upload, the mapping page and its submission, two previews, and the import itself.
+    assert len([query for query in queries if "UNION" in query.text and "ignored_columns" in query.text]) == 6
 
 
 def test_file_of_only_a_stale_column_waits_once(shop: LetterShop, colleague: RoleClient) -> None:
@@ -315,6 +322,21 @@ def test_narrower_weekly_upload_warns_only_the_first_time(shop: LetterShop, coll
     post(shop, write_crm_file())
 
     assert not upload(colleague, "external_id,company\n6,Moved\n").risks
+
+
+def test_older_narrow_header_does_not_hide_a_renamed_opt_out(shop: LetterShop, colleague: RoleClient) -> None:
+    import_text(shop.tenant, "external_id,company\n5,Firm\n")
+    import_text(shop.tenant, "external_id,company,Do not mail\n5,Firm,No\n")
+
+    assert "are missing: Do not mail" in upload(colleague, "external_id,company,Mail block\n5,Firm,Yes\n").detail
+
+
+def test_question_names_both_fields_of_a_shared_heading(shop: LetterShop) -> None:
+    newsletter = "external_id,Issue,Do not mail\n5,7,No\n"
+    import_text(shop.tenant, newsletter, "--map=Do not mail=no_email:boolean")
+    ContactField.objects.filter(key="no_email").update(label="No email")
+
+    assert "belongs in “No email”, import anyway" in run_command(shop, newsletter).detail
 
 
 def test_header_with_a_dial_code_keeps_its_format(shop: LetterShop, colleague: RoleClient) -> None:
