@@ -3,7 +3,6 @@
 from datetime import UTC, datetime
 
 import pytest
-from django.utils import timezone
 
 from exports.admin.exports.urls import export_url
 from exports.admin.schedules.notices import schedule_url
@@ -28,7 +27,7 @@ def schedule(approved_destination: Destination) -> Schedule:
 @pytest.fixture
 def failed(schedule: Schedule) -> ExportJob:
     job = ExportFactory.create(destination=schedule.destination, created_by=schedule.actor, failed=True)
-    schedule.runs.create(due_at=timezone.now(), outcome=RunOutcome.STARTED, job_id=job.id)
+    schedule.runs.create(due_at=datetime(2200, 1, 6, 6, tzinfo=UTC), outcome=RunOutcome.STARTED, job_id=job.id)
     return job
 
 
@@ -47,13 +46,17 @@ def test_both_forms_give_the_next_run_of_an_enabled_schedule(failed: ExportJob, 
     assert not any("runs again" in text_of(operator.get(url)) for url in urls)
 
 
-def test_next_days_birthdays_are_not_called_the_same_people(failed: ExportJob, operator: RoleClient) -> None:
-    ContractFactory.create(destination=failed.destination, active=True, terms={"filters": [ON_THE_DAY]})
+@pytest.mark.parametrize(("days", "is_warned"), [("0", False), ("7", True)])
+def test_birthdays_get_the_warning_only_if_the_runs_overlap(
+    failed: ExportJob, operator: RoleClient, days: str, *, is_warned: bool
+) -> None:
+    terms = {"filters": [ON_THE_DAY | {"values": [days]}]}
+    ContractFactory.create(destination=failed.destination, active=True, terms=terms)
 
     page = text_of(operator.get(export_url(failed.id, "replace")))
 
     assert "Its anniversaries count from" in page
-    assert WARNING not in page
+    assert (WARNING in page) == is_warned
 
 
 def test_waiting_replacement_names_the_next_runs_export(failed: ExportJob, operator: RoleClient) -> None:
