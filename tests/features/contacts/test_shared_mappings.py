@@ -292,12 +292,13 @@ def test_history_is_read_once_for_each_run_or_page(colleague: RoleClient) -> Non
 def test_file_of_only_a_stale_column_waits_once(shop: LetterShop, colleague: RoleClient) -> None:
     stale = "external_id,Do not mail\n5,No\n"
     run_command(shop, WEB_SHOP, "--map=Do not mail=")
-    post(shop, write_crm_file(5))
+    crm = post(shop, write_crm_file(5))
 
     with pytest.raises(CommandError, match="would wait"):
         import_text(shop.tenant, stale, "--check")
     first = run_command(shop, stale)
     assert "change the mapping of that column to “No field”" in read_page(colleague, first)
+    assert f"That mapping comes from {crm}" in first.detail
     confirm(colleague, change_mapping(colleague, first, column_1=""))
     post(shop, write_crm_file(5, 6))
     import_text(shop.tenant, stale, "--check")
