@@ -78,7 +78,7 @@ def test_hold_for_national_phone_numbers_names_a_remedy_that_works(
     job = shop.export()
     run_job("reconciliation.recover")
     shown = text_of(shop.sign_in_as("Export operators").get(export_url(job.id)))
-    assert "phone is invalid for 1 of 1 contacts. The numbers have no country code" in shown
+    assert "phone is invalid for 1 of 1 contact. The numbers have no country code" in shown
     assert "import them again, with their “Default country” in the mapping" in shown
 
     upload(default_country="DE")
@@ -94,4 +94,4 @@ def test_hold_suggests_no_default_country_that_would_not_help(
 ) -> None:
     LetterShop(partner, local_worker, {"ann": values}, columns=["phone"]).export()
 
-    assert Hold.objects.get(cause=HoldCause.GUARD).reason == "The field phone is invalid for 1 of 1 contacts."
+    assert Hold.objects.get(cause=HoldCause.GUARD).reason == "The field phone is invalid for 1 of 1 contact."
