@@ -2,16 +2,19 @@
 
 import uuid
 from datetime import timedelta
+from typing import Any
 
 import pytest
 from django.db.models import F
 
 from exports.actions.repeats import REPEAT_CONFIRMED
+from exports.admin.exports.urls import export_url
 from exports.contacts.conditions import Condition, OneRowPer
 from exports.files.selections import build_selection, save_selection
-from exports.models import AuditEntry, Destination, ExportJob, Selection, Tenant
+from exports.models import AuditEntry, Destination, ExportAttemptEvent, ExportJob, Selection, Tenant
 from exports.queries.mailings import Mailing, find_repeats
-from exports.states import FailureReason
+from exports.states import FailureReason, Status
+from tests.support import situations
 from tests.support import valid_histories as histories
 from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, submit_form, text_of
 from tests.support.constants import ALIASES
@@ -32,6 +35,12 @@ def backdate(job: ExportJob, days: int) -> None:
     ExportJob.objects.filter(id=job.id).update(
         created_at=F("created_at") - age, delivery_authorized_at=F("delivery_authorized_at") - age
     )
+    ExportAttemptEvent.objects.filter(job=job).update(recorded_at=F("recorded_at") - age)
+
+
+def run_again(operator: RoleClient, job: ExportJob) -> Any:
+    path = operator.get(export_url(job.id, "again"))["Location"]
+    return submit_form(operator, path, confirmed="yes")
 
 
 def test_agreement_covers_only_the_exports_that_were_shown(
@@ -71,6 +80,45 @@ def test_exports_count_if_they_send_or_recently_sent(approved_destination: Desti
     assert {repeat.job for repeat in run_as("api", find_repeats, Mailing(partner, None, {}))} == expected
     older = Mailing(partner, None, {}, requested_at=found.created_at - timedelta(days=3))
     assert {repeat.job for repeat in run_as("worker", find_repeats, older)} == expected | {old_delivery}
+
+
+@pytest.mark.parametrize("is_replacement", [False, True])
+@pytest.mark.parametrize("days_since_resend", [1, 31], ids=["after we read the rejection", "before we read it"])
+def test_running_a_rejected_file_again_asks_if_it_was_sent_since(
+    operator: RoleClient, approved_destination: Destination, days_since_resend: int, *, is_replacement: bool
+) -> None:
+    original = histories.build_failed(approved_destination) if is_replacement else None
+    rejected = ExportFactory.create(destination=approved_destination, original=original, completed=True)
+    backdate(rejected, 2)
+    backdate(situations.save_rejection(rejected), 30)
+    resent = situations.delivered(approved_destination)
+    backdate(resent, days_since_resend)
+
+    response = run_again(operator, rejected)
+
+    assert (response.status_code, fields_of(response)["shown_exports"]) == (409, str(resent.id))
+    assert f"{approved_destination.name} already has this mailing." in text_of(response)
+    assert not ExportJob.objects.filter(status=Status.QUEUED).exists()
+
+
+def test_running_an_old_rejected_file_again_for_the_first_time_does_not_ask(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    backdate(situations.delivered(approved_destination), 9)
+    rejected = situations.save_rejection(situations.delivered(approved_destination))
+    backdate(rejected, 2)
+
+    assert run_again(operator, rejected).status_code == 302
+
+
+def test_running_an_accepted_file_again_looks_back_one_day(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    accepted = situations.delivered(approved_destination)
+    backdate(accepted, 9)
+    backdate(situations.delivered(approved_destination), 2)
+
+    assert run_again(operator, accepted).status_code == 302
 
 
 def test_selections_are_compared_by_their_meaning(tenant: Tenant, approved_destination: Destination) -> None:
