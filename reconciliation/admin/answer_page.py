@@ -40,6 +40,8 @@ TITLES: Final[dict[str, str]] = {
     Status.COMPLETED: "Did {} really arrive?",
 }
 OVERTAKEN: Final = "The outcome was not changed, because there is news about this file. Read it below, and click again."
+NOT_SAVED: Final = "This form was not saved, because the records have changed since you opened it."
+NOT_DECIDED: Final = "Your decision was not recorded, because the records have just changed."
 PROOFS: Final = {
     Status.COMPLETED: "Our records prove that it arrived.",
     Status.FAILED: "Our records prove that it did not arrive.",
@@ -77,9 +79,17 @@ class AnswerPage(ExportAction):
         return self.case.history
 
     def intercept(self) -> HttpResponse | None:
-        if obstacle := self.find_obstacle(self.request, self.history):
-            return self.render_notice(obstacle)
-        return None
+        obstacle = self.find_obstacle(self.request, self.history)
+        if obstacle is None:
+            return None
+        if self.request.method == "POST":
+            return self._refuse(obstacle, NOT_SAVED, "If you submitted the form twice, the first may have counted.")
+        return self.render_notice(obstacle)
+
+    def _refuse(self, obstacle: Notice, what_is_lost: str, what_is_kept: str) -> HttpResponse:
+        """Answer a submitted form. The obstacle alone would not say what has become of the user's input."""
+        notes = (obstacle.sentence, *obstacle.notes, what_is_kept)
+        return self.render_notice(Notice("amber", what_is_lost, notes, obstacle.links))
 
     def get_title(self) -> str:
         return TITLES.get(self.record.status, "Did {} arrive?").format(self.subject)
@@ -182,8 +192,8 @@ class AnswerPage(ExportAction):
         # The export changed during this request. Its current state explains why the decision was refused.
         self.reload()
         del self.case
-        if refusal := self.intercept():
-            return refusal
+        if obstacle := self.find_obstacle(self.request, self.history):
+            return self._refuse(obstacle, NOT_DECIDED, "Any answer that you entered was saved.")
         form = self.get_form()
         if form.is_valid():
             form.add_error(None, OVERTAKEN)

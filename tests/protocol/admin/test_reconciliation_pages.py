@@ -1,8 +1,11 @@
 """Tests for the pages that resolve an unknown delivery outcome, correct an outcome and add delivery evidence."""
 
 import re
+from collections.abc import Callable
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from django.contrib.auth.models import User
@@ -12,7 +15,8 @@ from exports.delivery import evidence as seen
 from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
-from tests.support import decisions, transitions
+from reconciliation.actions import Decision, DecisionResult, reconcile_outcome
+from tests.support import decisions, situations, transitions
 from tests.support.console.banners import give_answer, read_banner, read_choice
 from tests.support.console.pages import fields_of, markup_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
@@ -31,6 +35,8 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ARRIVED = {"resolution": "Completed", "evidence_ref": "ticket 7", "reason": "the partner found the file"}
 CORRECTION = {"resolution": "Failed", "evidence_ref": "ticket 9", "reason": "the partner never had it"}
+YES = {"statement": "received", "evidence_ref": "Pia by phone"}
+NOT_SAVED = "This form was not saved"
 NOT_ARRIVED = {
     "reconcile": {**ARRIVED, "resolution": "Failed"},
     "correct": {**CORRECTION, "failure_reason": "NotDelivered", "against_proof": "on"},
@@ -98,8 +104,54 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert event.detail == "Completed: ticket 7; the partner found the file"
     assert (event.outcome, event.evidence_conclusion, event.justification) == ("Completed", "Completed", None)
     assert "Only an unknown outcome can be reconciled." in text_of(second)
+    assert "If you submitted the form twice, the first may have counted." in text_of(second)
     banner = "Marked as delivered | rita marked it as delivered at 03:00 (“the partner found the file”)."
     assert read_banner(second) == read_banner(staff.get(get_url(job, "change"))) == banner
+
+
+@pytest.mark.parametrize(
+    ("action", "create", "overtake"),
+    [
+        ("reconcile", situations.unknown, situations.mark_as_not_delivered),
+        ("correct", situations.denied, situations.correct_to_delivered),
+    ],
+)
+def test_slower_of_two_clerks_is_told_that_nothing_was_saved(
+    staff: RoleClient,
+    approved_destination: Destination,
+    action: str,
+    create: Callable[[Destination], ExportJob],
+    overtake: Callable[[ExportJob], ExportJob],
+) -> None:
+    job = create(approved_destination)
+    opened = staff.get(get_url(job, action))
+    overtake(job)
+    events = ExportAttemptEvent.objects.count()
+
+    late = submit(staff, get_url(job, action), opened, **YES)
+
+    assert (late.status_code, ExportAttemptEvent.objects.count()) == (409, events)
+    assert NOT_SAVED in text_of(late)
+    assert NOT_SAVED not in text_of(staff.get(get_url(job, action)))
+
+
+def test_clerk_who_is_overtaken_while_submitting_is_told_that_the_answer_was_saved(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = situations.unknown(approved_destination)
+
+    def decide_second(decision: Decision, justification: str) -> DecisionResult:
+        reconcile_outcome(replace(decision, decided_by="user:rudi"), justification)
+        return reconcile_outcome(decision, justification)
+
+    with patch("reconciliation.admin.reconcile.reconcile_outcome", decide_second):
+        page = text_of(give_answer(staff, get_url(job), **YES))
+
+    assert ExportAttemptEvent.objects.get(kind=EventKind.RECONCILED).observed_by == "user:rudi"
+    assert ExportAttemptEvent.objects.filter(kind=EventKind.DELIVERY_EVIDENCE, observed_by="user:rita").count() == 1
+    assert "Your decision was not recorded" in page
+    assert "Any answer that you entered was saved." in page
+    assert NOT_SAVED not in page
 
 
 def test_evidence_references_are_not_truncated_at_semicolons(
