@@ -41,6 +41,10 @@ MAX_MATCHES: Final = 500
 Near matches do not count, because the user could not avoid them.
 """
 MAX_SIMILAR: Final = 10
+UNMATCHED_PHONES: Final = (
+    "A phone number that was imported without a country cannot be found, so also search by name alone."
+)
+"""Shown wherever a phone number finds nobody, whether or not there are such contacts: one placeholder would count."""
 
 
 class SubjectError(ExportError):
@@ -146,7 +150,7 @@ class Subject(NamedTuple):
         held = [lookup.hash for lookup in lookups if directory.holders[lookup]]
         advice = "Enter it with its country code, as in +44 20 7946 0958."
         if not held:
-            raise SubjectError(f"No contact has this phone number. {advice}")
+            raise SubjectError(f"We found no contact with this phone number. {advice} {UNMATCHED_PHONES}")
         if len(held) > 1:
             raise SubjectError(f"Contacts in several countries have this phone number. {advice}")
         return held
@@ -241,6 +245,11 @@ def is_by_address(request: PrivacyRequest) -> bool:
     kinds = set(request.identifiers.filter(source=ENTERED).values_list("kind", flat=True))
     # An incomplete address leaves only near keys. So does a name with a phone number.
     return IdentifierKind.POSTAL in kinds or (IdentifierKind.NEAR in kinds and IdentifierKind.PHONE not in kinds)
+
+
+def is_by_phone(request: PrivacyRequest) -> bool:
+    """Return whether a phone number was entered for a request."""
+    return request.identifiers.filter(source=ENTERED, kind=IdentifierKind.PHONE).exists()
 
 
 def find_similar(request: PrivacyRequest) -> list[Contact]:

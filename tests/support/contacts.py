@@ -5,6 +5,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import call_command
 
 from exports.contacts.fields import get_fields
@@ -55,6 +56,13 @@ def import_text(
         path.write_bytes(content.encode() if isinstance(content, str) else content)
         call_command(command, path, "--tenant", tenant.slug, *arguments, stdout=output)
     return output.getvalue()
+
+
+def upload_text(web_client: RoleClient, content: str) -> str:
+    """Upload a file of contacts in the console, to be merged, and return the address of its import."""
+    file = SimpleUploadedFile("crm.csv", content.encode())
+    response = submit_form(web_client, "/admin/imports/new/", file=file, mode="merge")
+    return str(response["Location"]).removesuffix("mapping/")
 
 
 def preview_and_confirm(web_client: RoleClient, import_url: str, **mapping: str) -> None:

@@ -38,7 +38,15 @@ from exports.models.audit import format_contact_numbers
 from exports.models.privacy import validate_receipt
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.requests import Decisions, RequestIdReusedError, record_request
-from exports.privacy.subjects import Match, SharedValueError, Subject, SubjectError, read_contact, search_person
+from exports.privacy.subjects import (
+    UNMATCHED_PHONES,
+    Match,
+    SharedValueError,
+    Subject,
+    SubjectError,
+    read_contact,
+    search_person,
+)
 from exports.support.ids import derive_id, validate_request_id
 
 MAX_CANDIDATES: Final = 50
@@ -256,6 +264,7 @@ class SearchView(FormPage[Any]):
             "asks_about_shared": subject.allow_shared,
             "sections": sections,
             "has_matches": bool(matched_tenants),
+            "phone_limit": UNMATCHED_PHONES if subject.phone else "",
             "checked": self._get_selected(found, confirmation),
             "checked_tenants": checked_tenants,
             "privacy_requests": earlier_requests,

@@ -9,6 +9,7 @@ from exports.admin.privacy.badges import get_request_badge
 from exports.choices import LinkState
 from exports.contacts.matching.rules import MAX_AUTOMATIC_LINKS
 from exports.models import Contact, NoticeStatus, PrivacyRequest, RequestKind, RequestStatus
+from exports.privacy.subjects import UNMATCHED_PHONES, is_by_phone
 
 
 def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_similar: bool, names_tenant: bool) -> Notice:
@@ -19,6 +20,8 @@ def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_simila
         advice = "Check the spelling, and search for other details."
         if has_similar:
             advice = "Check the similar ones below."
+        if is_by_phone(request):
+            advice = f"{advice} {UNMATCHED_PHONES}"
         later = f"The {request.kind.lower()} also applies to later imports."
         where = f" in {request.tenant.name}" if names_tenant else ""
         return Notice("amber", f"We found no contact with these details{where}.", (f"{advice} {later}",))

@@ -1,20 +1,18 @@
 """Lists and objections reach only phone fields, so the console suggests them, asks about them and names them."""
 
 import pytest
-from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.dev.partner import PartnerAccount
 from exports.models import ContactImport
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.contacts import preview_and_confirm, run_imports
+from tests.support.contacts import preview_and_confirm, run_imports, upload_text
 from tests.support.contracts import change_terms, propose
 from tests.support.factories import ContactFieldFactory, ListFactory
 from tests.support.letter_shop import LetterShop
 from tests.support.lists import not_on
 from tests.support.privacy import suppress
 from tests.support.queries import get_terms
-from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -27,16 +25,10 @@ def shop(partner: PartnerAccount, local_worker: LocalWorker) -> LetterShop:
     return shop
 
 
-def upload(user: RoleClient, text: str) -> str:
-    """Return the address of the new import."""
-    response = submit_form(user, "/admin/imports/new/", file=SimpleUploadedFile("crm.csv", text.encode()), mode="merge")
-    return str(response["Location"]).removesuffix("mapping/")
-
-
 def test_landline_is_compared_with_lists_and_objections(shop: LetterShop) -> None:
     manager = shop.sign_in_as("Contact managers")
     text = "external_id,Mobile,Landline\n1,+441134960001,\n2,,+441134960002\n3,,+441134960003\n4,,+441134960004\n"
-    preview_and_confirm(manager, upload(manager, text))
+    preview_and_confirm(manager, upload_text(manager, text))
     suppress(shop.tenant, phone="+441134960003")
 
     shop.export()
@@ -46,7 +38,7 @@ def test_landline_is_compared_with_lists_and_objections(shop: LetterShop) -> Non
 
 def test_mapping_page_asks_about_other_numbers_but_holds_nothing(shop: LetterShop) -> None:
     manager = shop.sign_in_as("Contact managers")
-    url = upload(manager, "external_id,Landline,Contact number,Given\n1,+441134960001,0113 496 0002,120.50\n")
+    url = upload_text(manager, "external_id,Landline,Contact number,Given\n1,+441134960001,0113 496 0002,120.50\n")
 
     page = manager.get(f"{url}mapping/")
     submit_form(manager, f"{url}mapping/")

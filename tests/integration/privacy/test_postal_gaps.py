@@ -3,14 +3,13 @@
 from unittest.mock import patch
 
 import pytest
-from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
 from exports.models import Tenant
 from exports.sql import execute
 from tests.support.console.pages import sign_in_as, submit_form, text_of
-from tests.support.contacts import import_text, preview_and_confirm, run_imports
+from tests.support.contacts import import_text, preview_and_confirm, run_imports, upload_text
 from tests.support.crm import PAGES, Crm
 from tests.support.privacy import ALIASES
 from tests.support.roles import RoleClient
@@ -32,12 +31,6 @@ def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
     return Crm.create(partner, local_worker)
 
 
-def upload(manager: RoleClient, content: str) -> str:
-    """Upload a file, and return the address of its import."""
-    response = submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile("crm.csv", content.encode()))
-    return str(response.url).removesuffix("mapping/")
-
-
 @pytest.mark.parametrize(
     ("header", "gap"),
     [
@@ -51,7 +44,7 @@ def upload(manager: RoleClient, content: str) -> str:
     ],
 )
 def test_mapping_and_preview_name_what_is_missing(manager: RoleClient, header: str, gap: str) -> None:
-    url = upload(manager, f"{header}\n1,Aubert,12 rue du Moulin,75011\n")
+    url = upload_text(manager, f"{header}\n1,Aubert,12 rue du Moulin,75011\n")
     mapping = text_of(manager.get(f"{url}mapping/"))
     submit_form(manager, f"{url}mapping/")
     run_imports()
@@ -63,7 +56,7 @@ def test_mapping_and_preview_name_what_is_missing(manager: RoleClient, header: s
 
 
 def test_warning_ends_once_the_column_is_mapped(manager: RoleClient) -> None:
-    url = upload(manager, "ID,Surname,Street,Zone\n1,Aubert,12 rue du Moulin,75011\n")
+    url = upload_text(manager, "ID,Surname,Street,Zone\n1,Aubert,12 rue du Moulin,75011\n")
     advice = "If this file has postal codes, choose “Postal code” for that column in the mapping."
     assert f"{advice} You can still import this file." in text_of(manager.get(f"{url}mapping/"))
 
@@ -77,7 +70,7 @@ def test_file_of_streets_gets_no_warning_if_contacts_have_the_rest(crm: Crm) -> 
     crm.upload("Z,Zoé,Aubert,,,,12 rue du Moulin,75011")
     manager = sign_in_as("Contact managers", crm.recipient.tenant)
 
-    url = upload(manager, "ID,Street\nZ,14 rue du Moulin\n")
+    url = upload_text(manager, "ID,Street\nZ,14 rue du Moulin\n")
 
     assert WARNING not in text_of(manager.get(f"{url}mapping/"))
 
@@ -115,7 +108,7 @@ def test_letter_in_hand_is_settled_by_the_contacts_id(crm: Crm) -> None:
 
 def test_whole_names_are_found_if_the_mapping_follows_the_advice(crm: Crm) -> None:
     manager = sign_in_as("Contact managers", crm.recipient.tenant)
-    url = upload(manager, "ID,Donor,Street,Zip\nB,Bo Berg,1 Quai Est,75011\nZ,Zoé Aubert,12 rue du Moulin,75011\n")
+    url = upload_text(manager, "ID,Donor,Street,Zip\nB,Bo Berg,1 Quai Est,75011\nZ,Zoé Aubert,12 rue du Moulin,75011\n")
     assert "If this file has names, choose “Family name” for that column" in text_of(manager.get(f"{url}mapping/"))
 
     preview_and_confirm(manager, url, column_1="family_name")
@@ -135,7 +128,7 @@ def test_contacts_are_searched_for_a_value_only_when_needed(crm: Crm) -> None:
             assert user.get(url).status_code == 200
         return spy.call_count
 
-    assert count_searches(manager, upload(manager, "ID,Email\nZ,z@example.org\n") + "mapping/") == 0
-    assert count_searches(manager, upload(manager, "ID,Name,Street,Zip\nZ,Zoé,Ring 2,75011\n") + "mapping/") == 0
+    assert count_searches(manager, upload_text(manager, "ID,Email\nZ,z@example.org\n") + "mapping/") == 0
+    assert count_searches(manager, upload_text(manager, "ID,Name,Street,Zip\nZ,Zoé,Ring 2,75011\n") + "mapping/") == 0
     assert count_searches(officer, request) > 0
     assert count_searches(officer, request) == 0

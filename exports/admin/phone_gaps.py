@@ -1,0 +1,45 @@
+"""Warns that privacy requests by phone may miss people, because nothing says which country their numbers are in."""
+
+from django.utils.text import get_text_list
+
+from exports.admin.base.views import Notice
+from exports.choices import FieldType
+from exports.contacts.fields import get_fields
+from exports.contacts.normalization import normalize_country
+from exports.contacts.phones import looks_national
+from exports.import_settings import ImportSettings
+from exports.imports.reading.phone_columns import find_code_columns, find_split_phones, join_split_phones
+from exports.imports.reading.tables import Table
+from exports.models import ContactImport
+
+
+def warn_of_national_numbers(record: ContactImport, settings: ImportSettings) -> Notice | None:
+    """Return the warning for a paused import, if it were completed with these columns and no default country."""
+    headers = _find_national_columns(record, settings)
+    if not headers:
+        return None
+    names = get_text_list([f"“{header}”" for header in headers], "and")
+    sentence = f"Some numbers in {names} have no country code, so objections and erasures by phone may miss people."
+    steps = (
+        "If all those numbers are from one country, choose it as the “Default country” below.",
+        "If they are not, choose none: with the wrong country, a number can match a stranger.",
+        "Instead, add a column with each contact's country, unless you have already imported their countries.",
+        "You can still import this file.",
+    )
+    return Notice("amber", sentence, steps)
+
+
+def _find_national_columns(record: ContactImport, settings: ImportSettings) -> list[str]:
+    """Return the headers of the phone columns in which the sample has a national number, in a row without a country."""
+    header, *sample = record.sample
+    types = {key: field.type for key, field in get_fields(record.tenant_id).items()} | settings.field_types
+    phones = [name for name in header if types.get(settings.columns.get(name, "")) == FieldType.PHONE]
+
+    # Only the first country field says where a contact's numbers are. Another may hold a nationality.
+    country_keys = [key for key, field_type in types.items() if field_type == FieldType.COUNTRY][:1]
+    countries = [index for index, name in enumerate(header) if settings.columns.get(name) in country_keys]
+    rows = [list(row) for row in sample if not any(normalize_country(row[index]) for index in countries)]
+
+    table = Table(header, iter(()), lambda: 0, sample=sample)
+    join_split_phones(rows, find_split_phones(table, phones, find_code_columns(table, phones)))
+    return [name for name in phones if any(looks_national(row[header.index(name)]) for row in rows)]
