@@ -1,13 +1,18 @@
 """A contract says how the file is written and packed, and which control files come with it."""
 
 import gzip
+from dataclasses import replace
+from typing import Any
 
 import pytest
 from pysequoia import Tsk, decrypt
 
 from config.dev.partner import PartnerAccount
+from exports.queue.policy import NO_SIGNING_KEY
 from tests.support.constants import ALIASES
+from tests.support.factories import ExportFactory
 from tests.support.letter_shop import ANN_AND_BOB, LetterShop
+from tests.support.queries import find_hold
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -65,3 +70,13 @@ def test_partner_decrypts_and_decompresses_its_file(partner: PartnerAccount, loc
     for key in keys:
         decrypted = decrypt(shop.read_files()["contacts-1.csv.gz.pgp"], decryptor=key.decryptor()).bytes
         assert gzip.decompress(decrypted or b"") == b"external_id,email\nann,ann@example.org\nbob,bob@example.org\n"
+
+
+def test_signed_file_is_held_only_until_there_is_a_signing_key(settings: Any) -> None:
+    partner_key = str(Tsk.generate("files@partner.example").extract_certificate())
+    job = ExportFactory.create(destination__terms={"pgp_keys": partner_key, "signed": True})
+    assert find_hold(job) == NO_SIGNING_KEY
+
+    settings.EXPORTS = replace(settings.EXPORTS, signing_key=str(Tsk.generate("exports@acme.example")))
+
+    assert find_hold(job) is None

@@ -3,6 +3,7 @@
 import pytest
 from django.apps import apps
 from django.contrib.auth.models import AnonymousUser, Group, Permission
+from django.contrib.contenttypes.models import ContentType
 
 from exports.access import create_groups, find_tenant_scope
 from exports.models import Destination
@@ -16,6 +17,7 @@ def test_member_can_access_only_their_own_tenants() -> None:
     other_tenant = TenantFactory.create()
     destination = DestinationFactory.create(tenant=tenant)
     _ = DestinationFactory.create(tenant=other_tenant)
+    UserFactory.create(tenants=[other_tenant])
     scope = find_tenant_scope(UserFactory.create(tenants=[tenant]))
 
     assert scope.covers(tenant.id)
@@ -125,6 +127,15 @@ def test_no_role_can_change_or_delete_history() -> None:
     forbidden = {f"{action}_{table}" for action in ("change", "delete") for table in tables}
 
     assert not any(permissions(group) & forbidden for group in EXPECTED)
+
+
+def test_create_groups_ignores_a_permission_of_the_same_name_in_another_app() -> None:
+    content_type = ContentType.objects.create(app_label="billing", model="client")
+    namesake = Permission.objects.create(content_type=content_type, codename="view_client")
+
+    create_groups(apps.get_app_config("exports"), using="default")
+
+    assert not Group.objects.filter(permissions=namesake).exists()
 
 
 def test_create_groups_removes_extra_permissions_from_existing_groups() -> None:

@@ -46,6 +46,12 @@ def test_both_forms_give_the_next_run_of_an_enabled_schedule(failed: ExportJob, 
     assert not any("runs again" in text_of(operator.get(url)) for url in urls)
 
 
+def test_form_of_a_failed_replacement_gives_the_next_run(failed: ExportJob, operator: RoleClient) -> None:
+    replacement = ExportFactory.create(original=failed, failed=True)
+
+    assert WARNING in text_of(operator.get(export_url(replacement.id, "replace")))
+
+
 @pytest.mark.parametrize(("days", "is_warned"), [("0", False), ("7", True)])
 def test_birthdays_get_the_warning_only_if_the_runs_overlap(
     failed: ExportJob, operator: RoleClient, days: str, *, is_warned: bool

@@ -8,11 +8,13 @@ from __future__ import annotations
 import re
 import uuid
 from dataclasses import replace
+from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
 import psycopg
 import pytest
 from django.db import connections
+from django.utils import timezone
 
 from exports.actions.change_terms import (
     Changed,
@@ -24,7 +26,7 @@ from exports.actions.change_terms import (
     change_terms,
 )
 from exports.managers import ExportJobManager
-from exports.models import Destination, ExportJob, OutboxMessage, TermsChange
+from exports.models import Destination, ExportJob, Hold, OutboxMessage, TermsChange
 from exports.states import Claim, Status
 from exports.support import failpoints
 from tests.support import valid_histories
@@ -77,6 +79,9 @@ def claim_version(job: ExportJob, destination: Destination, version: int) -> Cla
 
 
 def test_editing_an_export_increments_its_version(destination: Destination, other_destination: Destination) -> None:
+    # These two bystanders sort first, and an edit that involved either would be refused.
+    downloads = DestinationFactory.create(tenant=destination.tenant, name="A print shop", kind="download")
+    ExportFactory.create(destination=downloads, id=uuid.UUID(int=1))
     job = ExportFactory.create(destination=destination)
 
     assert submit_edit(build_edit(job, other_destination)) == Changed(2)
@@ -117,6 +122,21 @@ def test_destination_change_is_recorded_with_the_user_and_reason(
     assert (change.from_destination_id, change.to_destination_id) == (destination.id, other_destination.id)
 
 
+@pytest.mark.parametrize(("from_console", "seconds"), [(False, 600), (True, 900)])
+def test_edited_export_waits_for_the_cancellation_window_of_its_new_destination(
+    destination: Destination, seconds: int, *, from_console: bool
+) -> None:
+    terms = {"cancellation_seconds": 600, "console_cancellation_seconds": 900}
+    target = DestinationFactory.create(approved=True, tenant=destination.tenant, terms=terms)
+    job = ExportFactory.create(destination=destination)
+
+    submit_edit(build_edit(job, target, from_console=from_console))
+
+    hold = Hold.objects.get(job_id=job.id)
+    assert hold.until is not None
+    assert job.created_at <= hold.until - timedelta(seconds=seconds) <= timezone.now()
+
+
 def cancelled(destination: Destination) -> ExportJob:
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))
@@ -142,6 +162,26 @@ def test_edit_is_rejected_if_the_export_has_changed_in_the_meantime(
     assert (result.job.status, result.job.version) == (before.status, before.version)
     assert reload(job).destination_id == before.destination_id
     assert TermsChange.objects.filter(to_destination_id=other_destination.id).count() == 0
+
+
+def test_refused_edit_is_not_mistaken_for_the_same_edit_of_another_export(
+    destination: Destination, other_destination: Destination
+) -> None:
+    submit_edit(build_edit(ExportFactory.create(destination=destination), other_destination))
+    job = ExportFactory.create(destination=destination, running=True)
+
+    assert submit_edit(build_edit(job, other_destination)) == NotChanged(job)
+
+
+def test_refused_edit_is_not_mistaken_for_the_same_edit_of_an_earlier_version(
+    destination: Destination, other_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=destination)
+    submit_edit(build_edit(job, other_destination))
+    submit_edit(build_edit(reload(job), destination))
+    assert claim_version(job, destination, version=3) is Claim.CLAIMED
+
+    assert submit_edit(build_edit(reload(job), other_destination)) == NotChanged(job)
 
 
 def disabled(destination: Destination) -> Destination:
@@ -181,7 +221,7 @@ def test_editing_an_inaccessible_export_returns_not_found(
     destination: Destination, other_destination: Destination, case: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    inaccessible = ExportFactory.create()
+    inaccessible = ExportFactory.create(destination__kind="download")  # Its own tenant would get a refusal.
     requested_id = uuid.uuid4() if case == "missing" else inaccessible.id
 
     assert submit_edit(build_edit(job, other_destination, job_id=requested_id)) == ExportNotFound()
@@ -256,6 +296,15 @@ def test_edit_returns_busy_if_the_connection_drops_before_the_update(
 
     assert submit_edit(build_edit(job, other_destination)) == TermsBusy()
     assert reload(job).version == 1
+
+
+def test_editing_a_missing_export_returns_not_found_even_if_the_connection_drops(
+    destination: Destination, other_destination: Destination, admin_url: str
+) -> None:
+    job = ExportFactory.create(destination=destination)
+    failpoints.arm("terms.before", lambda: end_session(admin_url))
+
+    assert submit_edit(build_edit(job, other_destination, job_id=uuid.uuid4())) == ExportNotFound()
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import psycopg
 import pytest
-from django.db import connections
+from django.db import ProgrammingError, connections
 
-from exports.actions.request_cancellation import Busy, BusyCause, Recorded
+from exports.actions.request_cancellation import Busy, BusyCause, Recorded, request_cancellation
 from exports.database import lost_response
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
@@ -19,6 +19,7 @@ from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
 from tests.support.queries import reload
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -81,6 +82,15 @@ def test_cancellation_returns_busy_if_the_database_disconnects_during_a_lock_wai
 
     assert result == Busy(cancellation.request_id, BusyCause.UNKNOWN)
     assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
+
+
+def test_missing_grant_is_not_reported_as_a_reason_to_retry() -> None:
+    job = ExportFactory.create()
+
+    with pytest.raises(ProgrammingError, match="permission denied"):
+        run_as("worker", request_cancellation, build_cancellation(job))
+
+    assert reload(job).status == Status.QUEUED
 
 
 def test_cancellation_returns_busy_if_the_database_is_unreachable(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -8,6 +8,7 @@ import pytest
 from django.utils import timezone
 from pydantic import ValidationError
 
+from exports.access import actor_name
 from exports.actions import run_schedules
 from exports.actions.create_replacement import ReplacementRefused
 from exports.contracts.contract import Contract, list_problems
@@ -107,6 +108,24 @@ def test_export_cannot_change_partner_in_either_direction(shop: PrintShop) -> No
     assert set(get_choices(operator.get(f"{EXPORTS}{upload.id}/terms/"), "destination")) <= {"", str(other_server.id)}
 
 
+def test_worker_rejects_an_export_that_was_moved_to_a_download(shop: PrintShop, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(destination__tenant=shop.destination.tenant, created_by=actor_name(shop.user))
+    # The console and the API refuse this move, but the statement does not.
+    ExportJob.objects.db_manager("api").change_terms(
+        tenant_id=job.tenant_id,
+        job_id=job.id,
+        destination_id=shop.destination.id,
+        expected_version=1,
+        changed_by=job.created_by,
+        reason=None,
+    )
+
+    local_worker.run(job)
+
+    assert reload(job).status == Status.REJECTED
+    assert "Only a user in the console" in shop.read_page(job)
+
+
 def test_failed_download_is_not_replaced(shop: PrintShop) -> None:
     job = shop.start(failed=True)
     user = sign_in_with_all_roles(job.tenant)
@@ -115,6 +134,15 @@ def test_failed_download_is_not_replaced(shop: PrintShop) -> None:
     assert "A download cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
     assert "/replace/" not in user.get(f"{EXPORTS}{job.id}/change/").content.decode()
     assert ExportJob.objects.get() == job
+
+
+def test_worker_rejects_a_replacement_of_a_download(shop: PrintShop, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(original=shop.start(failed=True), created_by=actor_name(shop.user))
+
+    local_worker.run(job)
+
+    assert reload(job).status == Status.REJECTED
+    assert "Only a user in the console" in shop.read_page(job)
 
 
 def test_download_is_not_corrected(shop: PrintShop, local_worker: LocalWorker) -> None:

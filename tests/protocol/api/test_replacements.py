@@ -21,13 +21,14 @@ from tests.support.factories import (
     TenantFactory,
     UserFactory,
 )
+from tests.support.faults.wire_proxy import Fault, WireProxy
 
 if TYPE_CHECKING:
     from django.contrib.auth.models import User
 
     from exports.models import Destination, Tenant
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "proxied_api", "worker"])
 
 APPROVERS = "Export replacement approvers"
 ANSWERS: dict[str, Any] = {
@@ -99,6 +100,18 @@ def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, fa
     assert (first.status_code, again.status_code) == (201, 200)
     assert first.json()["id"] == again.json()["id"] == request_id
     assert count_replacements() == 1
+
+
+def test_replacement_is_returned_even_if_the_database_response_is_lost(
+    api_client: ApiTestClient, failed: ExportJob, proxy: WireProxy, proxied_api: str
+) -> None:
+    injected = proxy.inject("create_replacement", Fault.CUT_REPLY)
+
+    response = api_client.post(BODY, f"{failed.id}/replacements/", alias=proxied_api)
+
+    injected.wait()
+    assert response.status_code == 200
+    assert response.json()["id"] == str(ExportJob.objects.get(replaces_job_id=failed.id).id)
 
 
 def test_rejected_replacement_can_be_retried(api_client: ApiTestClient, failed: ExportJob) -> None:

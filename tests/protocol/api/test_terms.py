@@ -93,11 +93,12 @@ def test_editing_a_running_export_returns_409(
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
+@pytest.mark.parametrize("kind", ["sftp", "download"])
 def test_editing_treats_an_inaccessible_destination_as_nonexistent(
-    destination: Destination, api_client: ApiTestClient
+    destination: Destination, api_client: ApiTestClient, kind: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    inaccessible = DestinationFactory.create(approved=True)
+    inaccessible = DestinationFactory.create(approved=True, kind=kind)
 
     responses = [
         edit(api_client, job, inaccessible),

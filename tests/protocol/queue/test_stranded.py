@@ -15,7 +15,7 @@ from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
 from tests.support.monitoring import CounterSnapshot
-from tests.support.queries import reload
+from tests.support.queries import get_wake_up_ids, reload
 from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -50,6 +50,16 @@ def test_exports_that_cannot_start_cost_a_few_wake_ups_per_minute() -> None:
     assert wake_stranded() == 0
     let_pass(61)
     assert wake_stranded() == 4
+
+
+def test_recent_export_is_not_woken_with_a_stranded_one_of_its_partner() -> None:
+    destination = DestinationFactory.create(approved=True, terms={"max_running": 4})
+    (stranded,) = strand(destination, 1)
+    recent = ExportFactory.create(destination=destination)
+    mark_published()
+
+    assert wake_stranded() == 1
+    assert [len(get_wake_up_ids(job)) for job in (stranded, recent)] == [2, 1]
 
 
 @pytest.mark.parametrize("reason", ["recent", "unpublished", "paused", "full", "unapproved"])

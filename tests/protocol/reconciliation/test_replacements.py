@@ -16,18 +16,19 @@ from exports.actions.create_replacement import (
     OriginalNotFound,
     ReplacementExists,
     ReplacementRefused,
+    YesNoAnswer,
     create_replacement,
 )
 from exports.delivery.evidence import Acknowledged, Binding
 from exports.models import Destination, ExportJob
 from exports.states import Authorization, FailureReason, Status
 from reconciliation.actions import DecisionResult, count_evidence
-from tests.support import decisions, transitions
+from tests.support import decisions, situations, transitions
 from tests.support.constants import ALIASES
 from tests.support.database.guards import insert_event
 from tests.support.database.parameters import authorization_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
+from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory, TenantFactory
 from tests.support.queries import reload
 from tests.support.roles import run_as
 from tests.support.worker import paused_at
@@ -73,6 +74,14 @@ def test_cannot_replace_an_export_of_another_tenant() -> None:
         decisions.request_replacement(job, tenant_id=DestinationFactory.create(approved=True).tenant.id)
         == OriginalNotFound()
     )
+
+
+def test_export_of_an_archived_partner_cannot_be_replaced() -> None:
+    job = situations.archive_partner(ExportFactory.create(failed=True))
+
+    result = decisions.request_replacement(job)
+
+    assert result == ReplacementRefused("The partner is archived, so nothing can be sent to it.")
 
 
 def test_database_rejects_a_replacement_inconsistent_with_its_original() -> None:
@@ -123,6 +132,15 @@ def test_second_replacement_is_refused_if_the_original_was_delivered() -> None:
     original = ExportFactory.create(destination=destination, unknown=True)
     job = transitions.fail(start_replacement(original, destination), FailureReason.ORIGINAL_DELIVERED)
     assert decisions.request_replacement(original) == ReplacementExists(job.id)
+
+
+def test_refusal_of_a_second_replacement_names_the_first_of_the_same_export(approved_destination: Destination) -> None:
+    originals = ExportFactory.create_batch(2, destination=approved_destination, failed=True)
+    replacements = [replace_export(original) for original in originals]
+
+    results = [decisions.request_replacement(original) for original in originals]
+
+    assert results == [ReplacementExists(replacement.id) for replacement in replacements]
 
 
 def test_export_can_be_replaced_again_after_a_failed_replacement() -> None:
@@ -181,28 +199,69 @@ def test_replacement_inherits_the_delivery_key_and_destination() -> None:
     ]
 
 
-def test_replacement_requires_a_justification_if_it_risks_a_duplicate() -> None:
-    original = ExportFactory.create(reconciled_to_failed=True)
-    assert isinstance(decisions.request_replacement(original, answers=decisions.SAFE_ANSWERS), Created)
-    unknown = ExportFactory.create(unknown=True)
-    result = decisions.request_replacement(unknown, answers=decisions.SAFE_ANSWERS)
+def test_replacement_without_a_risk_needs_no_justification_and_records_none() -> None:
+    job = replace_export(ExportFactory.create(reconciled_to_failed=True), answers=decisions.SAFE_ANSWERS)
+
+    assert job.replacement_reason is not None
+    assert "The risk is accepted" not in job.replacement_reason
+
+
+def test_replacement_requires_a_justification_if_the_outcome_is_unknown() -> None:
+    result = decisions.request_replacement(ExportFactory.create(unknown=True), answers=decisions.SAFE_ANSWERS)
+
     assert result == JustificationRequired(("The outcome of the original is not reconciled.",))
-    may_upload = replace(
-        decisions.SAFE_ANSWERS,
-        original_may_still_upload=replace(decisions.SAFE_ANSWERS.original_may_still_upload, yes=True),
-    )
-    assert isinstance(
-        decisions.request_replacement(ExportFactory.create(reconciled_to_failed=True), answers=may_upload),
-        JustificationRequired,
-    )
+
+
+@pytest.mark.parametrize(
+    ("question", "yes", "objection"),
+    [
+        ("original_may_still_upload", True, "The first file may still be on its way."),
+        ("reconciliation_was_tried", False, "The partner was not asked whether it arrived."),
+        ("partner_deduplicates", False, "The partner is not known to ignore duplicates."),
+    ],
+)
+def test_replacement_requires_a_justification_if_one_answer_risks_a_duplicate(
+    question: str, objection: str, *, yes: bool
+) -> None:
+    original = ExportFactory.create(reconciled_to_failed=True)
+    changes: dict[str, Any] = {question: YesNoAnswer(yes)}
+
+    result = decisions.request_replacement(original, answers=replace(decisions.SAFE_ANSWERS, **changes))
+
+    assert result == JustificationRequired((objection,))
 
 
 def test_replacement_export_may_overwrite_a_file_only_if_the_partner_agreed() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
+    OverwriteAgreementFactory.create(destination=destination, ref="B-2")
     assert decisions.request_replacement(original, overwrite_agreement_ref="A-1") == AgreementNotFound()
     OverwriteAgreementFactory.create(destination=destination, ref="A-1")
     assert replace_export(original, overwrite_agreement_ref="A-1").overwrite_agreement_ref == "A-1"
+
+
+def test_agreement_of_another_partner_allows_no_overwrite() -> None:
+    original = ExportFactory.create(unknown=True)
+    agreement = OverwriteAgreementFactory.create(destination__tenant=original.tenant)
+
+    assert decisions.request_replacement(original, overwrite_agreement_ref=agreement.ref) == AgreementNotFound()
+
+
+def test_agreement_of_another_tenant_allows_no_overwrite() -> None:
+    original = ExportFactory.create(unknown=True)
+    agreement = OverwriteAgreementFactory.create(destination=original.destination, tenant=TenantFactory.create())
+
+    assert decisions.request_replacement(original, overwrite_agreement_ref=agreement.ref) == AgreementNotFound()
+
+
+def test_only_an_approver_overwrites_even_if_nothing_was_sent() -> None:
+    original = ExportFactory.create(failed=True)
+    agreement = OverwriteAgreementFactory.create(destination=original.destination)
+
+    result = decisions.request_replacement(original, is_approver=False, overwrite_agreement_ref=agreement.ref)
+
+    assert result == ReplacementRefused(APPROVER_REQUIRED)
+    assert isinstance(decisions.request_replacement(original, is_approver=False), Created)
 
 
 def test_another_user_cannot_repeat_a_replacement_request() -> None:
@@ -212,6 +271,25 @@ def test_another_user_cannot_repeat_a_replacement_request() -> None:
     assert isinstance(first, Created)
     assert isinstance(run_as("api", create_replacement, request), Repeated)
     assert run_as("api", create_replacement, replace(request, decided_by="user:eve")) == IdReused()
+
+
+def test_id_of_a_replacement_cannot_be_reused_for_another_export(approved_destination: Destination) -> None:
+    original, other = ExportFactory.create_batch(2, destination=approved_destination, failed=True)
+    replacement = replace_export(original)
+
+    assert decisions.request_replacement(other, job_id=replacement.id) == IdReused()
+
+
+def test_violated_check_constraint_is_not_reported_as_a_reused_id() -> None:
+    original = ExportFactory.create(failed=True)
+
+    with connections["default"].cursor() as cursor:
+        cursor.execute("ALTER TABLE outbox ADD CONSTRAINT refuses_all CHECK (false) NOT VALID")
+        try:
+            with pytest.raises(IntegrityError, match="refuses_all"):
+                decisions.request_replacement(original)
+        finally:
+            cursor.execute("ALTER TABLE outbox DROP CONSTRAINT refuses_all")
 
 
 @pytest.mark.parametrize("state", ["unknown", "reconciled_to_failed"])

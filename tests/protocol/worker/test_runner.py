@@ -15,6 +15,7 @@ from prometheus_client import REGISTRY
 from exports.conf import get_settings
 from exports.models import Destination, ExportJob, ExportRejection, Hold
 from exports.models.for_policy import ExportForPolicy
+from exports.queue.policy import evaluate_contract
 from exports.states import Status
 from exports.support import failpoints
 from tests.support import transitions
@@ -227,6 +228,25 @@ def test_safety_hold_is_not_duplicated_if_commit_response_is_lost(
 
     assert running.result(60)
     assert Hold.objects.filter(job_id=job.id).count() == 1
+
+
+class PolicyWithoutHolds:
+    """An export policy that checks only the contract."""
+
+    def evaluate(self, export: ExportForPolicy) -> Decision:
+        return evaluate_contract(export.contract_id)
+
+
+def test_custom_policy_cannot_start_an_export_during_its_cancellation_window(
+    recipient: Recipient, local_worker: LocalWorker, settings: Any
+) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.PolicyWithoutHolds")
+    job = ExportFactory.create(destination=recipient.destination, window_seconds=3600)
+
+    assert local_worker.run(job)
+
+    assert (reload(job).status, get_transitions(job)) == (Status.QUEUED, [])
+    assert recipient.list_files() == []
 
 
 class BrokenPolicy:
