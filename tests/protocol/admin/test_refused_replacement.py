@@ -22,7 +22,7 @@ from tests.support.console.pages import (
     submit_form,
 )
 from tests.support.docs.banner_situations import WRITE_ONLY
-from tests.support.factories import ContactFactory, ExportFactory
+from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory
 from tests.support.letter_shop import run_queued_exports
 from tests.support.queries import get_file_hash, reload
 from tests.support.rewinds import rewind_database
@@ -196,6 +196,19 @@ def test_yes_corrects_nothing_if_the_replacement_saw_another_file(
     assert "Ask for the size of their copy." in choice.warnings
 
 
+def test_yes_corrects_nothing_if_a_refused_replacement_of_another_mailing_has_that_name(
+    clerk: RoleClient, tenant: Tenant
+) -> None:
+    destination = DestinationFactory.create(tenant=tenant, approved=True, terms={"file_name": "people.csv"})
+    job = situations.denied(destination)
+    situations.refuse_replacement(ExportFactory.create(destination=destination, failed=True), sha256=bytes(32))
+
+    choice = read_choice(clerk.get(export_url(job.id, "correct")), "received")
+
+    assert choice.button == "Save the answer"
+    assert "they must confirm the file's SHA-256" in choice.warnings
+
+
 def test_replacement_that_was_wrongly_marked_as_delivered_is_corrected_before_its_original(
     clerk: RoleClient, approved_destination: Destination
 ) -> None:
@@ -239,6 +252,7 @@ def test_advice_does_not_end_the_request_to_delete_a_mistake(
 def test_earlier_replacement_that_arrived_is_corrected_after_the_refused_one_is_denied(
     clerk: RoleClient, approved_destination: Destination
 ) -> None:
+    ExportFactory.create(destination=approved_destination, own_contact=True)  # It is active, but replaces nothing.
     original = ExportFactory.create(destination=approved_destination, failed=True)
     arrived = situations.mark_as_not_delivered(ExportFactory.create(original=original, publish_timed_out=True))
     situations.refuse_replacement(original)

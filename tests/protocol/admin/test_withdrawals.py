@@ -283,6 +283,14 @@ def test_replacement_that_is_reconciled_as_delivered_only_names_the_withdrawal(
     assert_only_names_the_withdrawal(operator, replacement)
 
 
+def test_correction_to_not_delivered_opens_no_recall(shop: LetterShop, failure: ExportJob) -> None:
+    replacement = ExportFactory.create(original=failure, publish_timed_out=True)
+    cancel_by_api(shop, failure.id)
+
+    assert decisions.correct(situations.mark_as_delivered(replacement), Status.FAILED) is DecisionResult.RECORDED
+    assert not Recall.objects.exists()
+
+
 def test_correction_that_opened_no_recall_only_names_the_withdrawal(shop: LetterShop, operator: RoleClient) -> None:
     job = situations.denied(shop.destination)
     cancel_by_api(shop, job.id)

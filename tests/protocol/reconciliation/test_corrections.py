@@ -12,9 +12,9 @@ from exports.access import APPROVERS
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import ReplacementRefused
 from exports.admin.exports.urls import export_url
-from exports.delivery.evidence import Acknowledged, Binding, Found, LaterCheck, PartnerStatement, StatResult
+from exports.delivery.evidence import Acknowledged, Binding, Found, LaterCheck, NameTaken, PartnerStatement, StatResult
 from exports.delivery.proof_rules import Conclusion
-from exports.models import ExportAttemptEvent, ExportJob
+from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob, Tenant
 from exports.operations.pruning import remove_expired
 from exports.queue.replacements import OVERWRITES_CONTROL_FILES
 from exports.states import EventKind, FailureReason, Status
@@ -25,7 +25,7 @@ from tests.support.console.banners import give_answer, read_choice
 from tests.support.console.pages import EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries
-from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, OverwriteAgreementFactory
 from tests.support.queries import get_file_hash, reload
 from tests.support.rewinds import finish_review, rewind_database
 from tests.support.roles import run_as
@@ -154,6 +154,17 @@ def submit_yes(job: ExportJob, **changes: str) -> Any:
     return submit_form(sign_in_as(STAFF, job.tenant), f"{EXPORTS}{job.id}/correct/", **values)
 
 
+def restore_and_review(tenant: Tenant) -> None:
+    rewind_database()
+    run_as("acknowledger", poll_due_destinations)
+    assert finish_review(sign_in_as("Export administrators", tenant)).status_code == 302
+
+
+def give_denial(job: ExportJob) -> None:
+    url = export_url(job.id, "reconcile")
+    give_answer(sign_in_as(STAFF, job.tenant), url, statement="missing", evidence_ref="Pia by phone")
+
+
 def correct_by_name_and_size(job: ExportJob, **changes: object) -> DecisionResult:
     statement = decisions.build_partner_statement(job).model_copy(update={"sha256": None, **changes})
     transitions.append_evidence(job, statement)
@@ -205,6 +216,73 @@ def test_bare_yes_does_not_correct_a_file_that_they_reported_incomplete(series: 
     assert reload(job).status == Status.COMPLETED
 
 
+@pytest.mark.parametrize(
+    ("is_restored", "result"), [(False, DecisionResult.RECORDED), (True, DecisionResult.NOT_PROVED)]
+)
+def test_bare_yes_corrects_nothing_after_a_restore(
+    series: ExportSeries, result: DecisionResult, *, is_restored: bool
+) -> None:
+    """The restore may have erased a replacement that sent a file of the same name."""
+    job = situations.save_yes(situations.denied(series.recipient.destination))
+    if is_restored:
+        restore_and_review(job.tenant)
+
+    assert decisions.correct(job, Status.COMPLETED) is result
+
+
+def test_bare_yes_corrects_nothing_once_the_partner_cannot_tell(destination: Destination) -> None:
+    job = situations.save_cannot_tell(situations.save_yes(situations.denied(destination)))
+
+    assert decisions.correct(job, Status.COMPLETED) is DecisionResult.NOT_PROVED
+
+
+@pytest.mark.parametrize(
+    ("name", "size", "result"),
+    [
+        pytest.param(None, 12, DecisionResult.NOT_PROVED, id="another size"),
+        pytest.param(None, None, DecisionResult.RECORDED, id="no size"),
+        pytest.param("renamed.csv", 12, DecisionResult.RECORDED, id="another name"),
+    ],
+)
+def test_bare_yes_is_refused_only_if_a_replacement_found_another_file_under_that_name(
+    destination: Destination, name: str | None, size: int | None, result: DecisionResult
+) -> None:
+    original = situations.denied(destination)
+    replacement = ExportFactory.create(original=original, running=True)
+    seen = {name or str(original.expected_file_name): StatResult(found=Found.PRESENT, size=size)}
+    transitions.append_evidence(replacement, NameTaken(files=seen))
+    transitions.fail(replacement, FailureReason.FINAL_NAME_OCCUPIED)
+
+    assert decisions.correct(situations.save_yes(original), Status.COMPLETED) is result
+
+
+def test_denial_of_a_replacement_is_not_doubted_because_of_a_file_that_its_original_saw(
+    destination: Destination,
+) -> None:
+    original = situations.refuse_rename(ExportFactory.create(destination=destination, delivering=True), seen_size=12)
+    replacement = ExportFactory.create(original=original, publish_timed_out=True)
+
+    give_denial(replacement)
+
+    assert reload(replacement).status == Status.FAILED
+
+
+def test_denial_of_an_original_is_not_doubted_because_its_replacement_arrived(destination: Destination) -> None:
+    original = situations.deliver_replacement(situations.unknown(destination), sha256=bytes(32))
+
+    give_denial(original)
+
+    assert reload(original).status == Status.FAILED
+
+
+def test_denial_is_not_doubted_because_of_an_earlier_denial(destination: Destination) -> None:
+    job = situations.save_no(situations.unknown(destination))
+
+    give_denial(job)
+
+    assert reload(job).status == Status.FAILED
+
+
 def test_reconciliation_warns_of_the_size_that_they_reported_earlier(series: ExportSeries) -> None:
     job = situations.save_yes(situations.save_yes(situations.unknown(series.recipient.destination), size=12))
 
@@ -244,9 +322,7 @@ def test_dispute_that_their_answer_cannot_settle_can_be_dismissed(series: Export
     series.change_contract(control_files=[{"suffix": ".fin"}])
     job = situations.denied(series.recipient.destination)
     if is_restored:
-        rewind_database()
-        run_as("acknowledger", poll_due_destinations)
-        assert finish_review(sign_in_as("Export administrators", job.tenant)).status_code == 302
+        restore_and_review(job.tenant)
     situations.save_yes(job, lacks_control_files=not is_restored)
     operator = sign_in_as("Export operators", job.tenant)
     assert str(job.id) in list_export_ids(operator, "/admin/attention/")
@@ -293,6 +369,25 @@ def test_name_and_size_are_refused_if_the_original_may_have_written_that_name() 
     assert correct_by_name_and_size(replacement) is DecisionResult.NOT_PROVED
 
 
+def test_name_and_size_are_refused_if_the_contract_of_a_replacement_cannot_be_read(destination: Destination) -> None:
+    original = situations.denied(destination)
+    damaged = ContractFactory.create(destination=destination, active=True)
+    ExportFactory.create(original=reload(original), failed=True, failure_reason=FailureReason.NOT_DELIVERED)
+    DestinationContract.objects.filter(id=damaged.id).update(terms={})
+
+    assert correct_by_name_and_size(original) is DecisionResult.NOT_PROVED
+
+
+def test_no_answer_corrects_an_export_whose_contract_cannot_be_read(destination: Destination) -> None:
+    DestinationContract.objects.filter(destination=destination).update(terms={})
+    job = situations.denied(destination)
+
+    page = sign_in_as(STAFF, job.tenant).get(export_url(job.id, "correct"))
+
+    assert "This export cannot be marked as delivered." in text_of(page)
+    assert decisions.correct_to_delivered(job) is DecisionResult.NOT_PROVED
+
+
 def test_name_and_size_are_refused_if_the_attempt_never_published() -> None:
     job = ExportFactory.create(delivering=True)
     transitions.finish(job, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
@@ -300,14 +395,23 @@ def test_name_and_size_are_refused_if_the_attempt_never_published() -> None:
     assert correct_by_name_and_size(job) is DecisionResult.NOT_PROVED
 
 
-def test_name_and_size_cannot_show_an_overwrite() -> None:
+@pytest.mark.parametrize(
+    ("before", "result"), [(Found.PRESENT, DecisionResult.NOT_PROVED), (Found.ABSENT, DecisionResult.RECORDED)]
+)
+def test_name_and_size_cannot_show_an_overwrite(before: Found, result: DecisionResult) -> None:
     original = ExportFactory.create(failed=True)
     ref = OverwriteAgreementFactory.create(destination=original.destination).ref
     job = ExportFactory.create(original=original, overwrite_agreement_ref=ref, delivering=True)
-    intent = transitions.about_to_publish(job, before=Found.PRESENT)
+    intent = transitions.about_to_publish(job, before=before)
     decisions.reconcile(transitions.finish(job, Status.OUTCOME_UNKNOWN, evidence=[intent]), Status.FAILED)
 
-    assert correct_by_name_and_size(job) is DecisionResult.NOT_PROVED
+    assert correct_by_name_and_size(job) is result
+
+
+def test_name_and_size_correct_a_direct_upload_that_we_saw_incomplete(destination: Destination) -> None:
+    job = situations.mark_as_not_delivered(situations.unknown_after_we_saw_it(destination, size=12))
+
+    assert correct_by_name_and_size(job) is DecisionResult.RECORDED
 
 
 def test_name_and_size_do_not_outweigh_a_rejection_or_other_content() -> None:

@@ -7,7 +7,7 @@ import psycopg
 import pytest
 from django.db import DatabaseError, IntegrityError, connections
 
-from exports.models import ExportAttemptEvent, ExportJob
+from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.evidence_text import format_detail
 from exports.states import EventKind, Status
 from exports.support import failpoints
@@ -16,9 +16,9 @@ from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
 from tests.support.database.guards import insert_event
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
 from tests.support.queries import get_attempt_id, get_event_kinds, reload
-from tests.support.recovery import recover
+from tests.support.recovery import recover, requeue
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -42,8 +42,25 @@ def test_reconciliation_preserves_the_recovery_event(status: Status) -> None:
     assert {EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED} <= set(get_event_kinds(job))
 
 
-def test_reconciliation_succeeds_if_connections_are_lost_after_commit(admin_url: str) -> None:
-    job = ExportFactory.create(unknown=True)
+@pytest.mark.parametrize(
+    ("point", "result", "status"),
+    [
+        ("decision.before", DecisionResult.NO_RESPONSE, Status.OUTCOME_UNKNOWN),
+        ("decision.after", DecisionResult.RECORDED, Status.COMPLETED),
+    ],
+)
+def test_reconciliation_that_loses_its_connections_succeeds_only_after_commit(
+    admin_url: str, destination: Destination, point: str, result: DecisionResult, status: Status
+) -> None:
+    # Neither another export nor the evidence of an earlier attempt may change the answer.
+    ExportFactory.create(destination=destination, completed=True)
+    job = ExportFactory.create(destination=destination, running=True)
+    transitions.append_evidence(job, transitions.INCONCLUSIVE_EVIDENCE)
+    transitions.expire_lease(job)
+    requeue(job)
+    transitions.claim(reload(job), destination)
+    transitions.authorize(reload(job), destination)
+    job = transitions.finish(reload(job), Status.OUTCOME_UNKNOWN)
 
     def lose_connections() -> None:
         with psycopg.connect(admin_url) as superuser:
@@ -53,9 +70,10 @@ def test_reconciliation_succeeds_if_connections_are_lost_after_commit(admin_url:
             )
         ExportJob.objects.using("reconciliation").exists()  # raises the error of a lost response
 
-    failpoints.arm("decision.after", lose_connections)
+    failpoints.arm(point, lose_connections)
 
-    assert decisions.reconcile(job) is DecisionResult.RECORDED
+    assert decisions.reconcile(job) is result
+    assert reload(job).status == status
 
 
 def test_attempt_can_be_reconciled_only_once() -> None:
@@ -64,6 +82,14 @@ def test_attempt_can_be_reconciled_only_once() -> None:
     assert decisions.reconcile(job, Status.FAILED, decided_by=decisions.CORRECTOR) is DecisionResult.ALREADY_DECIDED
     with pytest.raises(IntegrityError, match="uq_attempt_transition"), connections["reconciliation"].cursor() as cursor:
         cursor.execute(*insert_event({"id": job.id, "attempt_id": job.attempt_id}, "Reconciled"))
+
+
+def test_outdated_decision_is_told_that_the_outcome_is_decided_and_not_that_it_lacks_proof() -> None:
+    outdated = ExportFactory.create(unknown=True)
+    decisions.reconcile(outdated, Status.FAILED)
+
+    assert decisions.reconcile(outdated, justification="") is DecisionResult.ALREADY_DECIDED
+    assert decisions.correct(outdated, Status.COMPLETED) is DecisionResult.ALREADY_DECIDED
 
 
 @pytest.mark.parametrize(("status", "reason"), [("Failed", None), ("Completed", "NotDelivered")])
@@ -104,6 +130,15 @@ def test_unproven_outcome_requires_a_justification() -> None:
     event = get_event(job, EventKind.RECONCILED)
     assert (event.evidence_conclusion, event.justification) == ("OutcomeUnknown", "I saw the file myself")
     assert "(The evidence proves neither outcome. I saw the file myself)" in format_detail(event)
+
+
+def test_outcome_requires_a_justification_if_the_contract_cannot_be_read(destination: Destination) -> None:
+    DestinationContract.objects.filter(destination=destination).update(terms={})
+    job = ExportFactory.create(destination=destination, unknown=True)
+    transitions.append_evidence(job, decisions.build_partner_statement(job))
+
+    assert decisions.reconcile(job, justification="") is DecisionResult.AGAINST_EVIDENCE
+    assert decisions.reconcile(job, justification="I saw the file myself") is DecisionResult.RECORDED
 
 
 def test_proven_outcome_requires_no_justification() -> None:
@@ -184,6 +219,7 @@ def test_tenant_cannot_change_the_export_outcomes_of_another_tenant() -> None:
 
 
 def test_correcting_your_own_reconciliation_requires_the_self_approval_setting() -> None:
+    TenantFactory.create(allows_self_approval=True)  # Another tenant's setting does not count.
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)

@@ -16,8 +16,8 @@ from django.core.management import call_command
 from django.db import connections
 
 from config.dev.partner import PartnerAccount
-from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult
-from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob
+from exports.delivery.evidence import Found, HistoryLost, LaterCheck, Reply, StatResult
+from exports.models import DatabaseRewind, Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
 from exports.support import failpoints
@@ -26,11 +26,13 @@ from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.terms import ExistenceCheck
 from reconciliation import recovery, remote_file_checks
 from reconciliation.managers import OutcomeManager
+from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES, CONTENT
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import get_contract_version, get_event_kinds, get_wake_up_ids, reload
 from tests.support.recovery import recover
+from tests.support.rewinds import rewind_database
 from tests.support.sftp.silent_server import SilentServer
 from tests.support.transitions import (
     about_to_publish,
@@ -41,7 +43,7 @@ from tests.support.transitions import (
     finish,
     published,
 )
-from tests.support.waiting import WAIT_TIMEOUT_SECONDS
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, lock_export_row
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -165,16 +167,40 @@ def test_recovery_reports_an_unknown_outcome_if_the_contract_is_invalid(destinat
     assert "cannot be read" in str(event.detail)
 
 
+def test_restore_casts_doubt_only_on_a_delivery_that_was_authorized_before_it(destination: Destination) -> None:
+    earlier = ExportFactory.create(destination=destination, delivering=True)
+    later = ExportFactory.create(destination=destination, delivering=True)
+    # A restore freezes all exports until it is reviewed, so it is moved between the two afterwards.
+    rewind_database()
+    DatabaseRewind.objects.update(detected_at=later.created_at)
+    expire_lease(earlier, later, seconds=10_000)
+
+    recover()
+
+    assert (reload(earlier).status, reload(later).status) == (Status.OUTCOME_UNKNOWN, Status.FAILED)
+
+
+def test_recovery_records_a_restore_only_once_while_it_waits(destination: Destination) -> None:
+    job = ExportFactory.create(destination=destination, delivering=True)
+    rewind_database()
+    expire_lease(job)
+
+    assert (recover().waiting, recover().waiting) == (1, 1)
+    assert load_evidence(job) == (HistoryLost(),)
+
+
 # Unresponsive servers
 
 
 def test_recovery_waits_a_limited_time_for_an_unreachable_server(destination: Destination, settings: Any) -> None:
+    locked = crash_before_publish(destination)  # It stays overdue, which must not shorten the wait of another export.
     waiting = crash_before_publish(destination)
     overdue = crash_before_publish(destination)
     expire_lease(waiting, seconds=settings.EXPORTS.resolve_after_seconds - 30)
-    expire_lease(overdue, seconds=settings.EXPORTS.resolve_after_seconds + 1)
+    expire_lease(locked, overdue, seconds=settings.EXPORTS.resolve_after_seconds + 1)
 
-    recovered = recover()
+    with lock_export_row(locked):
+        recovered = recover()
 
     assert (recovered.waiting, recovered.outcome_unknown) == (1, 1)
     assert (reload(waiting).status, reload(overdue).status) == (Status.DELIVERING, Status.OUTCOME_UNKNOWN)
@@ -373,6 +399,15 @@ def test_recovery_counts_an_export_as_unfinished_after_reaching_the_time_limit(
     monkeypatch.setattr(recovery, "MAX_RUN_SECONDS", 0.0)
 
     assert (recover().requeued, recover().unfinished) == (0, 1)
+
+
+def test_health_page_reports_a_takeover(destination: Destination) -> None:
+    expire_lease(ExportFactory.create(destination=destination, running=True))
+
+    recover()
+
+    page = sign_in_as("Export administrators", destination.tenant).get("/admin/health/")
+    assert "Took over interrupted exports: 1 queued again." in text_of(page)
 
 
 def test_recover_command_prints_result_counts(destination: Destination) -> None:
