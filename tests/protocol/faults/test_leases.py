@@ -9,18 +9,22 @@ from __future__ import annotations
 import threading
 import time
 import uuid
+from contextlib import ExitStack
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from django.db import connections
 
 from exports.files.spool import ExportFile
 from exports.states import Status
 from exports.support import failpoints
+from exports.worker import lease_renewer
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
 from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
+from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import (
     get_attempt_id,
@@ -32,12 +36,20 @@ from tests.support.queries import (
 )
 from tests.support.recovery import recover
 from tests.support.roles import bind_role, run_as
-from tests.support.waiting import WAIT_TIMEOUT_SECONDS, blocked_by, lock_contacts, wait_until
+from tests.support.waiting import (
+    WAIT_TIMEOUT_SECONDS,
+    blocked_by,
+    lock_contacts,
+    lock_export_row,
+    other_sessions,
+    wait_until,
+)
 from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from exports.models import ExportJob
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
@@ -205,6 +217,61 @@ def test_lease_renewal_is_retried_if_the_query_hangs(
 
     lease.finish()
     assert not lost.is_set()
+
+
+def start_renewing(renewer: LeaseRenewer, job: ExportJob) -> HeldLease:
+    return renewer.start_renewing(job.id, get_attempt_id(job), lambda: None, time.monotonic())
+
+
+def test_lease_is_renewed_after_the_worker_was_idle(recipient: Recipient) -> None:
+    def list_sessions() -> set[int]:
+        return {pid for pid, _, _ in other_sessions()}
+
+    jobs = ExportFactory.create_batch(2, destination=recipient.destination, running=True)
+    transitions.expire_lease(*jobs)
+    renewer = bind_role("worker", LeaseRenewer())
+    earlier_sessions = list_sessions()
+
+    for job in jobs:
+        lease = start_renewing(renewer, job)
+        try:
+            wait_until(lambda: not is_lease_expired(job))  # noqa: B023 - called within this iteration
+        finally:
+            lease.finish()
+        wait_until(lambda: list_sessions() <= earlier_sessions)  # The renewer disconnects once it is idle.
+
+
+def test_lease_is_renewed_after_the_database_has_refused_connections(
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination, running=True)
+    transitions.expire_lease(job)
+    proxy.set_accept_mode(AcceptMode.RESET)
+
+    lease = start_renewing(bind_role(proxied_worker, LeaseRenewer()), job)
+    try:
+        wait_until(lambda: proxy.accepted >= 2)
+        proxy.set_accept_mode(AcceptMode.OPEN)
+        wait_until(lambda: not is_lease_expired(job))
+    finally:
+        lease.finish()
+
+
+def test_locked_export_does_not_block_the_renewal_of_other_leases(
+    proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # The role's own timeouts would also end the wait, but only after seconds in which no lease is renewed.
+    options = connections.databases[proxied_worker]["OPTIONS"]
+    monkeypatch.setitem(options, "options", "-c lock_timeout=10min -c statement_timeout=10min")
+    monkeypatch.setattr(lease_renewer, "LOCK_TIMEOUT_MS", 50)
+    locked, free = ExportFactory.create_batch(2, destination=recipient.destination, running=True)
+    transitions.expire_lease(free)
+    renewer = bind_role(proxied_worker, LeaseRenewer())
+
+    with ExitStack() as leases, lock_export_row(locked):
+        for job in (locked, free):
+            leases.callback(start_renewing(renewer, job).finish)
+        wait_until(lambda: not is_lease_expired(free))
 
 
 def test_immediate_lease_renewal_waits_for_the_renewal_in_progress(

@@ -6,25 +6,33 @@ Each test runs a complete export attempt against a real SFTP server.
 from __future__ import annotations
 
 import json
+import uuid
+from functools import partial
 from itertools import product
 from typing import TYPE_CHECKING
 
 import pytest
 
 from exports.database import lost_response
-from exports.states import Status, WriteResult
+from exports.states import Authorization, Status, WriteResult
 from reconciliation import recovery
 from reconciliation.managers import outcomes
+from tests.support import transitions
 from tests.support.constants import ALIASES
+from tests.support.contacts import delete
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_evidence, get_transitions, reload
+from tests.support.recovery import recover
 from tests.support.roles import run_as
+from tests.support.sftp.scripted import ScriptedServer, allow
 from tests.support.transitions import expire_lease
-from tests.support.worker import LocalWorker
+from tests.support.worker import LocalWorker, armed
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from exports.models import ExportJob
     from tests.support.faults.wire_proxy import WireProxy
 
@@ -45,6 +53,7 @@ def short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_worker_continues_after_losing_the_response_to_its_claim(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
+    ExportFactory.create(id=uuid.UUID(int=1), canceled=True)  # The first row, by ID and by age.
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("claim", Fault.CUT_REPLY)
 
@@ -72,6 +81,87 @@ def test_worker_delivers_despite_a_lost_authorization_response(
     assert get_transitions(job) == DELIVERED
     assert reload(job).status == Status.COMPLETED
     assert recipient.has_authorized_file(job)
+
+
+def test_replacement_is_delivered_despite_a_lost_authorization_request(
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    ExportFactory.create(completed=True)  # Only the delivery of its own original makes a replacement needless.
+    job = ExportFactory.create(destination=recipient.destination, replacement=True)
+    injected = proxy.inject("authorize_delivery", Fault.DROP_REQUEST)
+
+    local_worker.run(job, proxied_worker)
+
+    injected.wait()
+    assert reload(job).status == Status.COMPLETED
+    assert recipient.has_authorized_file(job)
+
+
+def test_worker_uploads_nothing_under_the_authorization_of_another_attempt(
+    proxy: WireProxy, proxied_worker: str, server: ScriptedServer, local_worker: LocalWorker
+) -> None:
+    def authorize_another_attempt() -> None:
+        expire_lease(job)
+        recover()
+        claim_elsewhere(job)
+        assert transitions.authorize(reload(job), job.destination) is Authorization.AUTHORIZED
+
+    job = server.add_export(file_name="c{key}.csv")
+    server.before["write"] = [allow]
+    injected = proxy.inject("authorize_delivery", Fault.DROP_REQUEST, then=authorize_another_attempt)
+
+    local_worker.run(job, proxied_worker)
+
+    injected.wait()
+    assert server.before["write"] == [allow], "The server received contact data."
+    assert (reload(job).status, get_evidence(job)) == (Status.DELIVERING, [])
+
+
+def claim_elsewhere(job: ExportJob) -> None:
+    transitions.claim(job, job.destination)
+
+
+def stop_by_recovery(job: ExportJob) -> None:
+    transitions.cancel(job)
+    expire_lease(job)
+    recover()
+
+
+@pytest.mark.parametrize(
+    ("fault", "change", "status"),
+    [(Fault.DROP_REQUEST, claim_elsewhere, Status.RUNNING), (Fault.CUT_REPLY, stop_by_recovery, Status.STOPPED)],
+)
+def test_worker_leaves_the_partner_alone_if_it_has_lost_the_export_during_its_claim(
+    *,
+    fault: Fault,
+    change: Callable[[ExportJob], None],
+    status: Status,
+    proxy: WireProxy,
+    proxied_worker: str,
+    server: ScriptedServer,
+    local_worker: LocalWorker,
+) -> None:
+    job = server.add_export(file_name="c{key}.csv")
+    server.before["open"] = [allow]
+    injected = proxy.inject("claim", fault, then=lambda: change(job))
+
+    assert local_worker.run(job, proxied_worker)
+
+    injected.wait()
+    assert server.before["open"] == [allow], "A file was created on the server."
+    assert reload(job).status == status
+
+
+def test_message_is_not_acknowledged_if_the_claim_request_is_lost(
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    injected = proxy.inject("claim", Fault.DROP_REQUEST)
+
+    assert not local_worker.run(job, proxied_worker)
+
+    injected.wait()
+    assert reload(job).status == Status.QUEUED
 
 
 @pytest.mark.usefixtures("short_rereads")
@@ -168,3 +258,34 @@ def test_export_is_delivered_once_despite_a_lost_database_write(
     assert [json.loads(each)["kind"] for each in get_evidence(job)] == ["about_to_publish", "published"]
     assert recipient.list_files() == [recipient.file_path(job).name]
     assert recipient.has_authorized_file(job)
+
+
+def test_lease_is_returned_despite_a_lost_request(
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    injected = proxy.inject("return_lease", Fault.DROP_REQUEST)
+
+    with armed("build.after", lambda: delete(recipient.tenant, "000000")):
+        local_worker.run(job, proxied_worker)
+
+    injected.wait()
+    recover()
+    assert reload(job).status == Status.QUEUED
+
+
+def test_evidence_of_an_earlier_attempt_is_not_taken_for_a_lost_record(
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    injected = proxy.inject("append_evidence", Fault.DROP_REQUEST, nth=2)
+
+    for external_id in ("000000", "000001"):
+        with armed("build.after", partial(delete, recipient.tenant, external_id)):
+            local_worker.run(job, proxied_worker)
+        recover()
+
+    injected.wait()
+    assert [json.loads(each)["text"] for each in get_evidence(job)] == [
+        "A contact was deleted after the file was built."
+    ] * 2

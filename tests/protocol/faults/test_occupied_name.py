@@ -1,18 +1,21 @@
 """Tests for a replacement whose file name is taken, by the original's file or by another of the same size (I8)."""
 
+import time
+
 import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.states import FailureReason, Status
 from tests.support.constants import ALIASES, CONTENT
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
-from tests.support.queries import reload
+from tests.support.faults.wire_proxy import Fault, WireProxy
+from tests.support.queries import get_evidence, reload
 from tests.support.recovery import recover
 from tests.support.transitions import expire_lease
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=ALIASES),
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"]),
     pytest.mark.usefixtures("check_invariants"),
 ]
 
@@ -66,3 +69,24 @@ def test_replacement_that_stalls_after_authorization_is_not_completed_by_the_ori
 
     assert (reload(job).status, reload(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [CONTENT]
+    assert "" not in get_evidence(job)  # The refused outcome came without evidence, so it adds no record.
+
+
+def test_replacement_that_found_the_original_sends_nothing_even_if_its_failure_is_not_recorded(
+    recipient: Recipient,
+    local_worker: LocalWorker,
+    proxy: WireProxy,
+    proxied_worker: str,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    original = ExportFactory.create(destination=recipient.destination, unknown=True)
+    recipient.file_path(original).write_bytes(CONTENT)
+    job = ExportFactory.create(original=original)
+    # The outage outlasts the time for retries, and the partner collects the original meanwhile.
+    monkeypatch.setattr(local_worker.worker(proxied_worker).drain, "get_retry_deadline", time.monotonic)
+    lost = proxy.inject("finish_failed", Fault.DROP_REQUEST, then=recipient.file_path(original).unlink)
+
+    local_worker.run(job, proxied_worker)
+
+    lost.wait()
+    assert (reload(job).status, recipient.list_files()) == (Status.RUNNING, [])

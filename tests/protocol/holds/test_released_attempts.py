@@ -163,6 +163,18 @@ def test_refused_connection_puts_the_destination_on_hold(
     assert reload(job).attempt_count == 1, "no new attempt starts during the hold"
 
 
+def test_export_is_not_checked_while_the_previous_file_is_uncollected(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
+    recipient = RecipientFactory.create(account=partner, contacts=0, terms={"file_name": "c.csv"})
+    (partner.directory / "c.csv").touch()
+    job = ExportFactory.create(destination=recipient.destination)
+
+    local_worker.run(job)
+
+    assert [hold.cause for hold in Hold.objects.all()] == [HoldCause.UNCOLLECTED]
+
+
 def test_export_is_re_enqueued_when_a_concurrency_slot_becomes_free(
     local_worker: LocalWorker, partner: PartnerAccount, spool: Path
 ) -> None:

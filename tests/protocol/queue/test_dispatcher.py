@@ -3,6 +3,7 @@
 A message is marked as published only after it has been sent to the broker.
 """
 
+import threading
 import uuid
 from collections.abc import Iterator
 from typing import Any
@@ -14,6 +15,7 @@ from django.db import DatabaseError, connections
 
 from config.dev.stack import Stack
 from exports.background import broker
+from exports.background.heartbeats import read_heartbeats
 from exports.models import ExportJob, OutboxMessage
 from exports.queue import dispatcher, sweeper
 from exports.states import Status
@@ -25,6 +27,7 @@ from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.processes import through_relay
 from tests.support.queries import reload
 from tests.support.roles import run_as
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
@@ -89,6 +92,25 @@ def test_broker_outage_leaves_outbox_messages_unpublished(
     assert dispatch() == 1
     assert set(get_queued_ids(empty_broker)) == waiting
     assert get_unpublished_ids() == set()
+
+
+def test_idle_dispatcher_is_reported_as_healthy_during_a_broker_outage(
+    relay: Relay, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def is_healthy() -> bool:
+        components, _ = read_heartbeats()
+        return any(component.name == "dispatcher" and component.is_healthy for component in components)
+
+    monkeypatch.setattr(dispatcher, "IDLE_SECONDS", 0.05)  # Shortens the wait for it to stop.
+    relay.set_accept_mode(AcceptMode.RESET)
+    stopped = threading.Event()
+
+    running = local_worker.call(lambda: run_as("dispatcher", dispatcher.run, stopped), using="dispatcher")
+    try:
+        wait_until(is_healthy)
+    finally:
+        stopped.set()
+    running.result(WAIT_TIMEOUT_SECONDS)
 
 
 def test_outbox_message_is_published_again_after_a_broker_timeout(

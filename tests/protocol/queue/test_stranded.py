@@ -30,6 +30,12 @@ def let_pass(seconds: float) -> None:
     ExportJob.objects.update(woken_at=F("woken_at") - ago, created_at=F("created_at") - ago)
 
 
+def publish_and_let_pass(*, minutes: int) -> None:
+    mark_published()
+    let_pass(60 * minutes)
+    OutboxMessage.objects.update(published_at=F("published_at") - timedelta(minutes=minutes))
+
+
 def strand(destination: Destination, count: int, seconds: float = 61) -> list[ExportJob]:
     """Create exports whose message was acknowledged without a claim or a hold."""
     jobs = ExportFactory.create_batch(count, destination=destination)
@@ -76,6 +82,15 @@ def test_export_that_waits_for_a_known_reason_is_not_woken(reason: str) -> None:
     assert wake_stranded() == 0
 
 
+def test_unpublished_message_for_another_partner_does_not_delay_a_wake_up(approved_destination: Destination) -> None:
+    other_partner = DestinationFactory.create(tenant=approved_destination.tenant, approved=True)
+    [job] = strand(approved_destination, 1)
+    ExportFactory.create(destination=other_partner)
+
+    assert wake_stranded() == 1
+    assert len(get_wake_up_ids(job)) == 2
+
+
 @pytest.mark.parametrize(
     ("waits_in_minutes", "alerts"),
     [
@@ -89,9 +104,7 @@ def test_wake_ups_that_keep_getting_lost_are_counted_for_the_alert(waits_in_minu
     counters = CounterSnapshot()
 
     for minutes in waits_in_minutes:
-        mark_published()
-        let_pass(60 * minutes)
-        OutboxMessage.objects.update(published_at=F("published_at") - timedelta(minutes=minutes))
+        publish_and_let_pass(minutes=minutes)
         assert wake_stranded() == 1
 
     assert counters.increase("swept_repeatedly_total") == alerts
@@ -110,3 +123,18 @@ def test_repeated_wake_ups_do_not_hide_that_an_export_is_late_but_a_recent_hold_
 
     assert [event.job_id for event in FeedEvent.objects.filter(kind=FeedKind.WAITING)] == [late.id]
     assert reload(late).status == Status.QUEUED
+
+
+def test_lost_wake_ups_of_another_export_are_not_counted_for_the_alert(approved_destination: Destination) -> None:
+    lost = ExportFactory.create(destination=approved_destination)
+    for _ in range(5):
+        publish_and_let_pass(minutes=20)
+        wake_stranded()
+    transitions.cancel(lost)
+    [job] = strand(approved_destination, 1)
+    transitions.backdate_creation(job, 200 * 60)
+    counters = CounterSnapshot()
+
+    assert wake_stranded() == 1
+
+    assert counters.increase("swept_repeatedly_total") == 0

@@ -20,12 +20,15 @@ from exports.models.for_policy import ExportForPolicy
 from exports.queue import policy, sweeper
 from exports.states import Claim, Status
 from exports.support import failpoints
+from tests.support.background import run_job
+from tests.support.console.pages import text_of
 from tests.support.constants import ALIASES
 from tests.support.database.parameters import claim_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session
 from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.monitoring import CounterSnapshot
 from tests.support.queries import get_wake_up_ids, reload
-from tests.support.roles import run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.transitions import backdate_wake_up
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -52,11 +55,22 @@ def test_sweeper_re_enqueues_an_export_only_after_30_minutes(destination: Destin
     control = ExportFactory.create(destination=destination)
     backdate_wake_up(lost, seconds=31 * MINUTE)
     backdate_wake_up(control, seconds=29 * MINUTE)
+    counters = CounterSnapshot()
 
     assert sweep() == sweeper.SweepResult(woken=1, batches=1)
     assert [len(get_wake_up_ids(lost)), len(get_wake_up_ids(control))] == [2, 1]
     assert reload(lost).woken_at > lost.woken_at
     assert [reload(lost).sweep_count, reload(control).sweep_count] == [1, 0]
+    assert counters.increase("sweeps_per_job_count") == 1
+
+
+def test_health_page_shows_the_last_sweep_that_woke_an_export(destination: Destination, viewer: RoleClient) -> None:
+    backdate_wake_up(ExportFactory.create(destination=destination), seconds=31 * MINUTE)
+
+    run_job("exports.sweep")
+    run_job("exports.sweep")
+
+    assert "Sent a new wake-up message for 1 queued export." in text_of(viewer.get("/admin/health/"))
 
 
 def test_sweeper_gives_each_new_outbox_message_a_new_id(destination: Destination) -> None:
@@ -92,7 +106,7 @@ def test_sweeper_skips_an_export_that_was_just_claimed(destination: Destination)
 
     failpoints.arm("sweep.before", claimed_meanwhile)
 
-    assert sweep().woken == 0
+    assert sweep() == sweeper.SweepResult(woken=0, batches=0)
     assert len(get_wake_up_ids(job)) == 1
 
 
@@ -120,6 +134,10 @@ def test_each_sweep_increments_sweep_count(destination: Destination) -> None:
 def test_sweeper_warns_if_it_enqueues_the_same_export_repeatedly(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
+    ExportFactory.create(destination=destination)  # Its message stays in the outbox, which excuses no other export.
+    not_overdue = ExportFactory.create(destination=destination)
+    ExportJob.objects.filter(id=not_overdue.id).update(sweep_count=sweeper.MIN_SWEEPS_TO_WARN)
+    publish(not_overdue)
     job = ExportFactory.create(destination=destination)
     with caplog.at_level(logging.WARNING, "exports.queue.sweeper"):
         reports = []
@@ -211,6 +229,22 @@ def test_sweeper_checks_only_the_newest_stuck_exports_for_a_policy_hold(
         sweep()
 
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(newer.id)]
+
+
+def test_export_without_a_contract_does_not_hide_the_lost_messages_of_another(
+    destination: Destination, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)
+    unapproved = ExportFactory.create(destination=DestinationFactory.create())
+    lost = ExportFactory.create(destination=destination)
+    for job, sweep_count in ((unapproved, sweeper.MIN_SWEEPS_TO_WARN), (lost, sweeper.MIN_SWEEPS_TO_WARN + 1)):
+        ExportJob.objects.filter(id=job.id).update(sweep_count=sweep_count)
+        publish(job)
+    backdate_wake_up(unapproved, lost, seconds=31 * MINUTE)
+
+    sweep()
+
+    assert [record.__dict__["job_id"] for record in caplog.records] == [str(lost.id)]
 
 
 def test_sweeper_processes_batches_until_no_overdue_export_remains(destination: Destination) -> None:

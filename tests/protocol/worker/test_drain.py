@@ -8,15 +8,21 @@ from unittest.mock import create_autospec
 
 import pytest
 
+from exports.delivery.evidence import Found, Reply, StatResult, encode
+from exports.delivery.proof_rules import UNPROVEN
 from exports.models import ExportAttemptEvent
+from exports.queue.sources import find_with_sources
 from exports.states import FailureReason, Status
 from exports.transports.sftp import delivery_connection
 from exports.transports.sftp.delivery_connection import DeliveryConnection
+from exports.worker.attempt import Attempt
+from exports.worker.writes import AttemptWrites
 from reconciliation import recovery
 from tests.support import transitions
 from tests.support.factories import ExportFactory, Recipient
+from tests.support.faults.attempt_writes import FILE
 from tests.support.faults.convergence import list_spool_files
-from tests.support.queries import get_evidence, get_transitions, is_lease_expired, reload
+from tests.support.queries import get_attempt_id, get_evidence, get_terms, get_transitions, is_lease_expired, reload
 from tests.support.roles import run_as
 from tests.support.waiting import lock_contacts, wait_until
 from tests.support.worker import LocalWorker, paused_at
@@ -193,3 +199,22 @@ def test_shutdown_lets_a_worker_finish_publishing_its_file(
 
     assert reload(job).status == Status.COMPLETED
     assert recipient.has_authorized_file(job)
+
+
+def test_unknown_outcome_is_left_to_recovery_with_its_last_evidence(
+    recipient: Recipient, local_worker: LocalWorker, settings: Any
+) -> None:
+    """Only a bucket's transport ends like this. The test takes its place, because a bucket needs another process."""
+    settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0)
+    job = ExportFactory.create(destination=recipient.destination, delivering=True)
+    export = find_with_sources(job.id)
+    assert export is not None
+    worker = local_worker.worker()
+    writes = AttemptWrites(job.id, get_attempt_id(job), worker.worker_id, worker.drain.get_retry_deadline)
+    attempt = Attempt(export, recipient.contract.id, get_terms(recipient.destination), writes, worker)
+    unanswered = transitions.published(job, Reply.NO_RESPONSE, StatResult(found=Found.NO_RESPONSE))
+    local_worker.drain.begin()
+
+    run_as("worker", attempt.finish, FILE, UNPROVEN, unanswered)
+
+    assert (reload(job).status, get_evidence(job)) == (Status.DELIVERING, [encode(unanswered)])

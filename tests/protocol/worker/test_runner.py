@@ -12,6 +12,7 @@ import pytest
 from django.db import DatabaseError, OperationalError
 from prometheus_client import REGISTRY
 
+from exports.choices import HoldCause
 from exports.conf import get_settings
 from exports.models import Destination, ExportJob, ExportRejection, Hold
 from exports.models.for_policy import ExportForPolicy
@@ -20,6 +21,7 @@ from exports.states import Status
 from exports.support import failpoints
 from tests.support import transitions
 from tests.support.constants import ACTOR
+from tests.support.contacts import queue
 from tests.support.factories import ExportFactory, HoldFactory, Recipient, RecipientFactory
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.scenarios import BY_NAME
@@ -93,16 +95,31 @@ def test_worker_discards_the_message_if_the_export_is_not_queued(
     assert reload(job).status == status
 
 
-def test_worker_acknowledges_the_message_if_the_export_is_missing(
+def test_message_for_an_ended_export_does_not_make_it_wait_for_an_import(
     recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    queue(recipient.tenant, "external_id\nann\n")
+    ended = ExportFactory.create(destination=recipient.destination, canceled=True)
+    queued = ExportFactory.create(destination=recipient.destination)
+
+    local_worker.run(ended)
+    local_worker.run(queued)
+
+    assert list(Hold.objects.values_list("job_id", "cause")) == [(queued.id, HoldCause.SOURCES)]
+
+
+def test_worker_acknowledges_the_message_if_the_export_is_missing(
+    recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     job.id = uuid.uuid4()
     assert local_worker.run(job)
     assert local_worker.message.acknowledged == 1
+    assert "wake_up_for_unknown_export" in caplog.messages  # The documented sign of a shared broker.
 
 
 def test_policy_rejection_is_recorded_with_its_reasons(recipient: Recipient, local_worker: LocalWorker) -> None:
+    queue(recipient.tenant, "external_id\nann\n")  # Only an export that may start waits for an import.
     job = ExportFactory.create(destination=recipient.destination)
     Destination.objects.filter(id=recipient.destination.id).update(is_enabled=False)
 
