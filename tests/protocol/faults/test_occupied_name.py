@@ -1,6 +1,7 @@
 """Tests for a replacement whose file name is taken, by the original's file or by another of the same size (I8)."""
 
 import time
+from contextlib import suppress
 
 import pytest
 
@@ -11,8 +12,9 @@ from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.wire_proxy import Fault, WireProxy
 from tests.support.queries import get_evidence, reload
 from tests.support.recovery import recover
+from tests.support.sftp.scripted import die
 from tests.support.transitions import expire_lease
-from tests.support.worker import LocalWorker, paused_at
+from tests.support.worker import LocalWorker, armed, paused_at
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"]),
@@ -90,3 +92,21 @@ def test_replacement_that_found_the_original_sends_nothing_even_if_its_failure_i
 
     lost.wait()
     assert (reload(job).status, recipient.list_files()) == (Status.RUNNING, [])
+
+
+def test_replacement_that_found_the_original_sends_nothing_after_its_worker_has_died(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    original = ExportFactory.create(destination=recipient.destination, unknown=True)
+    recipient.file_path(original).write_bytes(CONTENT)
+    job = ExportFactory.create(original=original)
+    with armed("failed.before", die), suppress(SystemExit):
+        local_worker.run(job)
+    recipient.file_path(original).unlink()  # The partner collects it.
+    expire_lease(job)
+    assert recover().requeued == 1
+
+    local_worker.run(job)
+
+    assert recipient.list_files() == []
+    assert (reload(job).status, reload(job).failure_reason) == (Status.FAILED, FailureReason.ORIGINAL_DELIVERED)
