@@ -24,7 +24,7 @@ from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion, Evalu
 from exports.models import ExportAttemptEvent, ExportJob, Tenant
 from exports.queries.delivery_case import load_case_for_user
 from exports.queries.history import load_history
-from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
+from exports.states import EventKind, FailureReason, Status, WriteResult
 from exports.support.failpoints import failpoint
 from reconciliation.conf import ALIAS
 from reconciliation.corrections import accepts_unproved_answer, is_confirmed, list_other_files, list_seen_files
@@ -190,12 +190,9 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
-    """Return another export that replaces the same original as `job`, or None.
-
-    Ignore exports that ended without delivering a file.
-    """
+    """Return the other replacement of the same original that keeps `job` from being marked as delivered, if any."""
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
-    return others.exclude(id=job.id).exclude(status__in=UNDELIVERED).first()
+    return next((other for other in others.exclude(id=job.id) if other.prevents_replacement), None)
 
 
 def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:

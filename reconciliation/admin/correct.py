@@ -153,8 +153,9 @@ def _find_record_obstacle(history: History) -> Notice | None:
         note = "Given the other records, no answer of the partner can prove that this export's file arrived."
         return Notice("grey", "This export cannot be marked as delivered.", (note,))
     if job.replaces_job_id and (other := find_other_replacement(job)):
-        sentence = "Another replacement is in progress or may have arrived, so this one cannot be marked as delivered."
-        return Notice("amber", sentence, links=(("Open that replacement", export_url(other.id)),))
+        sentence = "Because of another replacement, this one cannot be marked as delivered."
+        note = "That replacement is in progress, may have arrived, or has found that the first file arrived."
+        return Notice("amber", sentence, (note,), (("Open that replacement", export_url(other.id)),))
     return None
 
 

@@ -388,6 +388,18 @@ def test_no_answer_corrects_an_export_whose_contract_cannot_be_read(destination:
     assert decisions.correct_to_delivered(job) is DecisionResult.NOT_PROVED
 
 
+def test_replacement_is_not_offered_a_correction_once_another_has_found_the_original(destination: Destination) -> None:
+    original = situations.denied(destination)
+    denied = ExportFactory.create(original=original, reconciled_to_failed=True, sha256=bytes(32))
+    situations.found_by_replacement(lambda _: original, destination)
+    clerk = sign_in_as(STAFF, original.tenant)
+
+    page = clerk.get(export_url(denied.id, "correct"))
+
+    assert "Because of another replacement, this one cannot be marked as delivered." in text_of(page)
+    assert read_choice(clerk.get(export_url(denied.id, "answer")), "received").button == "Save the answer"
+
+
 def test_name_and_size_are_refused_if_the_attempt_never_published() -> None:
     job = ExportFactory.create(delivering=True)
     transitions.finish(job, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
