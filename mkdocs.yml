@@ -57,6 +57,7 @@ nav:
       - guides/back-up.md
       - guides/restore-a-backup.md
       - guides/upgrade.md
+      - upgrade-notes.md
       - guides/monitor.md
       - guides/rotate-secrets.md
       - runbook.md

@@ -7,7 +7,6 @@ from uuid import uuid4
 import pytest
 from django.db import connection
 
-from config.embedded.processes import PROJECT
 from exports.delivery.evidence import (
     Evidence,
     FileToPublish,
@@ -22,6 +21,7 @@ from exports.delivery.evidence import (
 from exports.models import Destination
 from tests.support.console.pages import text_of
 from tests.support.constants import ALIASES
+from tests.support.docs.pages import DOCS
 from tests.support.factories import ExportFactory
 from tests.support.recovery import recover
 from tests.support.roles import RoleClient
@@ -47,7 +47,7 @@ def encode_as_version_5(record: Evidence) -> str:
         ("intent not_sent", True),
     ],
 )
-def test_changelogs_query_lists_the_exports_that_may_have_been_tried_again(
+def test_query_in_the_upgrade_notes_lists_the_exports_that_may_have_been_tried_again(
     destination: Destination, history: str, *, is_listed: bool
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
@@ -62,7 +62,7 @@ def test_changelogs_query_lists_the_exports_that_may_have_been_tried_again(
         "unreadable": "not JSON",
     }
     append_evidence(job, *(records[name] for name in history.split()))
-    release_notes = (PROJECT / "CHANGELOG.md").read_text().partition("## 2.6.0")[2]
+    release_notes = (DOCS / "upgrade-notes.md").read_text().partition("## 2.6.0")[2]
     query = re.findall(r"```sql\n(.*?)```", release_notes, re.DOTALL)[0]
 
     with connection.cursor() as cursor:

@@ -64,6 +64,14 @@ def test_documented_settings_exist(page: Path) -> None:
     assert set(variables) <= VARIABLES.keys()
 
 
+def test_changelog_links_to_the_upgrade_notes_of_each_version() -> None:
+    versions = re.findall(r"^## (\d\S+)$", (DOCS / "upgrade-notes.md").read_text(), re.MULTILINE)
+    anchors = re.findall(r"\(docs/upgrade-notes\.md#(\d+)\)", (PROJECT / "CHANGELOG.md").read_text())
+
+    assert versions
+    assert set(anchors) == {version.replace(".", "") for version in versions}
+
+
 @pytest.mark.parametrize("codes", [Status, FailureReason, CancellationOutcome, HoldCause])
 def test_status_documentation_lists_every_status_and_reason_code(codes: type[StrEnum]) -> None:
     text = (DOCS / "statuses.md").read_text()
