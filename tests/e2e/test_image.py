@@ -4,14 +4,17 @@ import os
 import secrets
 import shutil
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from config.dev.stack import Stack
+from config.embedded.builds import choose_build
 from config.embedded.directory import find_free_port, is_ready
 from config.embedded.postgres import NON_DURABLE_OPTIONS
 from config.embedded.processes import PROJECT
+from tests.support.constants import IMAGE_POSTGRES_MAJOR
 from tests.support.installation import deliver_export, run_service, seed_partner, wait_for
 
 pytestmark = pytest.mark.image
@@ -28,11 +31,19 @@ def find_engine() -> str:
     pytest.fail("No container engine is available. Start Docker or install Podman.", pytrace=False)
 
 
+def make_servers(path: Path) -> Stack:
+    """Return servers whose PostgreSQL has the image's major version, even if the machine's own has another."""
+    servers = Stack(path, postgres_options=NON_DURABLE_OPTIONS)
+    requirement = replace(servers.postgres.requirement, major=IMAGE_POSTGRES_MAJOR, is_exact=True)
+    servers.postgres.build = choose_build(requirement)
+    return servers
+
+
 def test_container_image_sets_up_database_and_delivers_export(tmp_path: Path, request: pytest.FixtureRequest) -> None:
     engine = find_engine()
     build = [engine, "build", "--network=host", "--file=deploy/Dockerfile", f"--tag={IMAGE}", "."]
     subprocess.run(build, cwd=PROJECT, check=True, timeout=1800)
-    servers = Stack(tmp_path / "servers", postgres_options=NON_DURABLE_OPTIONS)
+    servers = make_servers(tmp_path / "servers")
     request.addfinalizer(servers.remove)
     servers.start()
     port = find_free_port()

@@ -24,3 +24,6 @@ SHA256 = hashlib.sha256(CONTENT).digest()
 CLOSED_PORT = 9
 UNUSED_HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPGH6My0jofsro1tzF+gBXweQLA2EEhuu7Ph/hiy1I5x"
 """A valid host key that belongs to no server."""
+
+IMAGE_POSTGRES_MAJOR = 18
+"""The container image has only this version's `pg_dump`, so it can back up no other server."""

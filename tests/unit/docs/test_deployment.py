@@ -16,6 +16,7 @@ from config.process_group import EXIT_TIMEOUT_SECONDS
 from exports import metrics
 from exports.conf import ExportSettings
 from exports.operations.prometheus import GAUGES
+from tests.support.constants import IMAGE_POSTGRES_MAJOR
 
 DEPLOY = PROJECT / "deploy"
 COMPOSE = yaml.safe_load((DEPLOY / "compose.yml").read_text())
@@ -29,6 +30,14 @@ def test_compose_file_has_the_expected_container_settings() -> None:
     assert APP["environment"].keys() <= VARIABLES.keys()
     assert APP["read_only"]
     assert APP["cap_drop"] == ["ALL"]
+
+
+def test_image_compose_file_and_image_test_use_one_postgres_version() -> None:
+    dockerfile = (DEPLOY / "Dockerfile").read_text()
+
+    assert f"\nFROM postgres:{IMAGE_POSTGRES_MAJOR}-" in dockerfile
+    assert f"/usr/lib/postgresql/{IMAGE_POSTGRES_MAJOR}/bin" in dockerfile
+    assert COMPOSE["services"]["postgres"]["image"].startswith(f"postgres:{IMAGE_POSTGRES_MAJOR}-")
 
 
 def test_rerunning_the_start_script_preserves_generated_secrets_and_user_settings(tmp_path: Path) -> None:
