@@ -106,7 +106,7 @@ def _may_share_its_name(job: ExportJob) -> bool:
 
 
 def _is_refused_replacement(job: ExportJob) -> bool:
-    """Leave out one that can still try again, or that is recorded as delivered."""
+    """Return whether `job` is a replacement that ended as unknown or failed, and whose every rename was refused."""
     if job.replaces_job_id is None or job.status not in {Status.OUTCOME_UNKNOWN, Status.FAILED}:
         return False
     return is_rename_refused(load_evidence(job), job.expected_file_name)

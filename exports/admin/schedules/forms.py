@@ -91,7 +91,8 @@ class ScheduleForm(TimesForm, SelectionForm):
         help_text=(
             "Birthdays and other anniversaries still get one export for each run, "
             "unless their days overlap, or the partner's files are overwritten or have only changes. "
-            "An export that is held for too few exclusions or an uncollected file can also block them."
+            "An export can also block them if it is held because a condition left out unusually few people, "
+            "or because the partner has not collected the previous file."
         ),
     )
     is_on = forms.BooleanField(label="Enabled", required=False, initial=True)
