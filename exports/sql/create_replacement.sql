@@ -7,6 +7,8 @@
 -- index.
 -- Role: exports_api
 -- Returns: one row, the replacement's ID; no row when the original may not be replaced.
+--
+-- `status || ''` makes the planner find the row by ID, not by status. See "Planner hints" in exports/sql/__init__.py.
 WITH original AS (
     SELECT id, tenant_id, destination_id, delivery_key
     FROM export_jobs

@@ -3,6 +3,8 @@
 -- Locks: the job's row.
 -- Role: exports_worker
 -- Returns: one row: the attempt's ID; no row when the attempt no longer owns the job.
+--
+-- `status || ''` makes the planner find the row by ID, not by status. See "Planner hints" in exports/sql/__init__.py.
 WITH finished AS (
     UPDATE export_jobs
     SET status = %(outcome)s::text, failure_reason = %(failure_reason)s::text, lease_expires_at = NULL

@@ -3,6 +3,8 @@
 -- Locks: up to `batch` jobs FOR NO KEY UPDATE. Locked jobs are left for the next run.
 -- Role: exports_worker
 -- Returns: one row per wake-up: the job's ID.
+--
+-- `status || ''` makes the planner find the row by ID, not by status. See "Planner hints" in exports/sql/__init__.py.
 WITH due AS (
     SELECT j.id FROM export_jobs j
     WHERE j.status = 'Queued' AND j.destination_id = %(destination_id)s::uuid

@@ -4,6 +4,8 @@
 -- Locks: the job's row.
 -- Role: exports_worker
 -- Returns: one row: the job's ID; no row if the guard fails.
+--
+-- `status || ''` makes the planner find the row by ID, not by status. See "Planner hints" in exports/sql/__init__.py.
 WITH before AS (
     SELECT id, lease_expires_at FROM export_jobs WHERE id = %(job_id)s::uuid FOR NO KEY UPDATE),
 requeued AS (
