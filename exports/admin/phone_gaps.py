@@ -19,12 +19,14 @@ def warn_of_national_numbers(record: ContactImport, settings: ImportSettings) ->
     if not headers:
         return None
     names = get_text_list([f"“{header}”" for header in headers], "and")
-    sentence = f"Some numbers in {names} have no country code, so objections and erasures by phone may miss people."
+    sentence = (
+        f"Some numbers in {names} have no country code. "
+        "If these people object or ask for erasure, we may not find them by their number."
+    )
     steps = (
         "If all those numbers are from one country, choose it as the “Default country” below.",
-        "If they are not, choose none: with the wrong country, a number can match a stranger.",
-        "Instead, add a column with each contact's country, unless you have already imported their countries.",
-        "You can still import this file.",
+        "If they are from several, add a column of countries to your file or query, and start again.",
+        "A wrong default country can give a contact a stranger's number. You can still import this file without one.",
     )
     return Notice("amber", sentence, steps)
 

@@ -42,7 +42,7 @@ Near matches do not count, because the user could not avoid them.
 """
 MAX_SIMILAR: Final = 10
 UNMATCHED_PHONES: Final = (
-    "A phone number that was imported without a country cannot be found, so also search by name alone."
+    "We cannot find people by a phone number that was imported without a country. Search for their name alone."
 )
 """Shown wherever a phone number finds nobody, whether or not there are such contacts: one placeholder would count."""
 

@@ -21,7 +21,7 @@ def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_simila
         if has_similar:
             advice = "Check the similar ones below."
         if is_by_phone(request):
-            advice = f"{advice} {UNMATCHED_PHONES}"
+            advice = f"{advice} {UNMATCHED_PHONES} If you find them, record another request."
         later = f"The {request.kind.lower()} also applies to later imports."
         where = f" in {request.tenant.name}" if names_tenant else ""
         return Notice("amber", f"We found no contact with these details{where}.", (f"{advice} {later}",))

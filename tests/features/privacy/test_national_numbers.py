@@ -15,8 +15,8 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 NATIONAL = "external_id,company,Phone\nB,Old,+441134960001\n2,Old,0113 496 0002\n3,Old,0113 496 0003\n"
 TWO_COUNTRIES = "external_id,Phone,Country\nB,+441134960001,\n2,0113 496 0002,GB\n3,(207) 946-0958,US\n"
-WARNING = "objections and erasures by phone may miss"
-LIMIT = "A phone number that was imported without a country cannot be found, so also search by name alone."
+WARNING = "we may not find them by their number"
+LIMIT = "We cannot find people by a phone number that was imported without a country. Search for their name alone."
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ def test_mapping_page_warns_if_an_objector_would_be_sent(
     crm.object(phone="+441134960002")
 
     assert crm.send() == sent
-    assert (WARNING in pages[0], "objections by phone miss it" in pages[1]) == ("2" in sent, "2" in sent)
+    assert (WARNING in pages[0], "before an objection can match it" in pages[1]) == ("2" in sent, "2" in sent)
 
 
 @pytest.mark.parametrize(
