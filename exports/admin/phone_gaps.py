@@ -26,7 +26,8 @@ def warn_of_national_numbers(record: ContactImport, settings: ImportSettings) ->
     steps = (
         "If all those numbers are from one country, choose it as the “Default country” below.",
         "If they are from several, add a column of countries to your file or query, and start again.",
-        "A wrong default country can give a contact a stranger's number. You can still import this file without one.",
+        "A wrong default country can give a contact a stranger's number.",
+        "You can still import this file as it is, for example if these contacts already have a country.",
     )
     return Notice("amber", sentence, steps)
 
@@ -37,11 +38,15 @@ def _find_national_columns(record: ContactImport, settings: ImportSettings) -> l
     types = {key: field.type for key, field in get_fields(record.tenant_id).items()} | settings.field_types
     phones = [name for name in header if types.get(settings.columns.get(name, "")) == FieldType.PHONE]
 
-    # Only the first country field says where a contact's numbers are. Another may hold a nationality.
-    country_keys = [key for key, field_type in types.items() if field_type == FieldType.COUNTRY][:1]
-    countries = [index for index, name in enumerate(header) if settings.columns.get(name) in country_keys]
-    rows = [list(row) for row in sample if not any(normalize_country(row[index]) for index in countries)]
-
+    # As in the import, a column of dial codes completes the numbers.
+    rows = [list(row) for row in sample]
     table = Table(header, iter(()), lambda: 0, sample=sample)
     join_split_phones(rows, find_split_phones(table, phones, find_code_columns(table, phones)))
+
+    # Only the first country field says where a contact's numbers are. Another may hold a nationality.
+    country_key = next((key for key in types if types[key] == FieldType.COUNTRY), None)
+    for name, key in settings.columns.items():
+        if key == country_key:
+            rows = [row for row in rows if not normalize_country(row[header.index(name)])]
+
     return [name for name in phones if any(looks_national(row[header.index(name)]) for row in rows)]

@@ -44,7 +44,10 @@ MAX_SIMILAR: Final = 10
 UNMATCHED_PHONES: Final = (
     "We cannot find people by a phone number that was imported without a country. Search for their name alone."
 )
-"""Shown wherever a phone number finds nobody, whether or not there are such contacts: one placeholder would count."""
+"""Shown wherever a phone number finds nobody.
+
+We do not check whether there are such contacts, because one placeholder such as 0000000000 would always count as one.
+"""
 
 
 class SubjectError(ExportError):

@@ -131,7 +131,7 @@ class ContactListView(Page[Any]):
         return super().get_context_data(
             total=count_contacts(ContactStore.objects.filter(tenant=self.tenant).only("revision")),
             search=search,
-            phone_limit=UNMATCHED_PHONES,
+            phone_limit=UNMATCHED_PHONES if any(map(str.isdigit, search)) else "",
             columns=columns,
             rows=rows,
             conditions=self.conditions,

@@ -25,25 +25,28 @@ def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
 
 
 @pytest.mark.parametrize(
-    ("content", "choices", "sent"),
-    [(NATIONAL, {}, {"2", "3"}), (NATIONAL, {"default_country": "GB"}, {"3"}), (TWO_COUNTRIES, {}, {"3"})],
-    ids=["no country", "default country", "column of countries"],
+    ("content", "choices", "is_warned", "sent"),
+    [
+        pytest.param(NATIONAL, {}, True, {"2", "3"}, id="no country"),
+        pytest.param(NATIONAL, {"default_country": "GB"}, False, {"3"}, id="default country"),
+        pytest.param(TWO_COUNTRIES, {}, False, {"3"}, id="column of countries"),
+    ],
 )
-def test_mapping_page_warns_if_an_objector_would_be_sent(
-    crm: Crm, content: str, choices: dict[str, str], sent: set[str]
+def test_mapping_and_preview_warn_if_an_objector_would_be_sent(
+    crm: Crm, content: str, choices: dict[str, str], sent: set[str], *, is_warned: bool
 ) -> None:
     manager = sign_in_as("Contact managers", crm.recipient.tenant)
     url = upload_text(manager, content)
     submit_form(manager, f"{url}mapping/", **choices)
     run_imports()
-    pages = text_of(manager.get(f"{url}mapping/")), text_of(manager.get(url))
+    assert (WARNING in text_of(manager.get(f"{url}mapping/"))) is is_warned
+    assert ("before an objection can match it" in text_of(manager.get(url))) is is_warned
 
     submit_form(manager, url, action="confirm")
     run_imports()
     crm.object(phone="+441134960002")
 
     assert crm.send() == sent
-    assert (WARNING in pages[0], "before an objection can match it" in pages[1]) == ("2" in sent, "2" in sent)
 
 
 @pytest.mark.parametrize(
@@ -53,48 +56,71 @@ def test_mapping_page_warns_if_an_objector_would_be_sent(
         ("id,Phone,Country\n1,0113 496 0001,GB\n2,0113 496 0002,\n", "“Phone”"),
         ("id,Phone,Country\n1,0113 496 0001,Untied Kingdom\n", "“Phone”"),
         ("id,Phone,Country,Country of birth\n1,0113 496 0001,,GB\n", "“Phone”"),
-        ("id,Phone\n1,n/a\n2,+44 113 496\n3,\n", ""),
-        ("id,Dial code,Phone\n1,+44,113 496 0001\n", ""),
-        ("id,Order\n1,01134960001\n", ""),
     ],
 )
 def test_mapping_page_names_the_columns_that_lack_a_country(manager: RoleClient, content: str, columns: str) -> None:
-    page = text_of(manager.get(f"{upload_text(manager, content)}mapping/"))
+    page = manager.get(f"{upload_text(manager, content)}mapping/")
 
-    assert (WARNING in page) == (f"Some numbers in {columns} have no country code" in page) == bool(columns)
-
-
-def test_pages_state_the_limit_wherever_a_phone_number_finds_nobody(crm: Crm) -> None:
-    tenant = crm.recipient.tenant
-    import_text(tenant, NATIONAL)
-    officer = crm.sign_in()
-    manager = sign_in_as("Contact managers", tenant)
-
-    pages = [
-        text_of(officer.post(f"{PAGES}search/", {"phone": "0113 496 0003"})),
-        text_of(officer.post(f"{PAGES}search/", {"phone": "+441134960003"})),
-        text_of(officer.get(f"{PAGES}{crm.object(phone='+441134960002')['id']}/")),
-        text_of(manager.post(reverse("admin:exports_contact_changelist"), {"q": "+441134960003"})),
-        import_text(tenant, "phone\n+441134960003\n", command="import_objections"),
-        str(crm.post(status=400, kind="Objection", phone="0113 496 0003")),
-    ]
-
-    assert [LIMIT in page for page in pages] == [True] * len(pages)
-    # An upload with a country would make the feed that has none wait, and hold exports.
-    assert not any("Default country" in page for page in pages)
+    assert f"Some numbers in {columns} have no country code." in text_of(page)
 
 
-def test_other_requests_and_searches_do_not_state_the_limit(crm: Crm) -> None:
-    tenant = crm.recipient.tenant
-    import_text(tenant, NATIONAL)
-    officer = crm.sign_in()
+@pytest.mark.parametrize(
+    "content",
+    ["id,Phone\n1,n/a\n2,+44 113 496\n3,\n", "id,Dial code,Phone\n1,+44,113 496 0001\n", "id,Order\n1,01134960001\n"],
+)
+def test_mapping_page_does_not_warn_if_a_country_would_not_help(manager: RoleClient, content: str) -> None:
+    page = manager.get(f"{upload_text(manager, content)}mapping/")
 
-    pages = [import_text(tenant, "email\nnobody@example.org\n", command="import_objections")]
-    for details in ({"phone": "+441134960001"}, {"email": "nobody@example.org"}):
-        pages.append(text_of(officer.post(f"{PAGES}search/", details)))
-        pages.append(text_of(officer.get(f"{PAGES}{crm.object(**details)['id']}/")))
+    assert "Map the columns" in text_of(page)
+    assert WARNING not in text_of(page)
 
-    assert not any(LIMIT in page for page in pages)
+
+def find_person(crm: Crm, **details: str) -> str:
+    return text_of(crm.sign_in().post(f"{PAGES}search/", details))
+
+
+def read_objection(crm: Crm, **details: str) -> str:
+    return text_of(crm.sign_in().get(f"{PAGES}{crm.object(**details)['id']}/"))
+
+
+def search_contacts(crm: Crm, text: str) -> str:
+    return text_of(crm.sign_in().post(reverse("admin:exports_contact_changelist"), {"q": text}))
+
+
+def import_objections(crm: Crm, content: str) -> str:
+    return import_text(crm.recipient.tenant, content, command="import_objections")
+
+
+def test_limit_is_stated_wherever_a_phone_number_finds_nobody(crm: Crm) -> None:
+    import_text(crm.recipient.tenant, NATIONAL)
+
+    answers = {
+        "national search": find_person(crm, phone="0113 496 0003"),
+        "international search": find_person(crm, phone="+441134960003"),
+        "request": read_objection(crm, phone="+441134960002"),
+        "contact list": search_contacts(crm, "+441134960003"),
+        "file of objections": import_objections(crm, "phone\n+441134960003\n"),
+        "API": str(crm.post(status=400, kind="Objection", phone="0113 496 0003")),
+    }
+
+    assert [place for place, text in answers.items() if LIMIT not in text] == []
+    # An upload with a country can make the feed that has none wait, and hold exports. So nothing advises one.
+    assert [place for place, text in answers.items() if "Default country" in text] == []
+
+
+def test_limit_is_not_stated_for_a_match_or_for_other_details(crm: Crm) -> None:
+    import_text(crm.recipient.tenant, NATIONAL)
+
+    answers = {
+        "search with a match": find_person(crm, phone="+441134960001"),
+        "request with a match": read_objection(crm, phone="+441134960001"),
+        "search by email": find_person(crm, email="nobody@example.org"),
+        "request by email": read_objection(crm, email="nobody@example.org"),
+        "contact list": search_contacts(crm, "Nobody"),
+        "file of objections": import_objections(crm, "email\nno.one@example.org\n"),
+    }
+
+    assert [place for place, text in answers.items() if LIMIT in text] == []
 
 
 def test_placeholder_does_not_make_a_weekly_upload_ask(manager: RoleClient) -> None:
