@@ -4,12 +4,11 @@ import csv
 from typing import Any
 
 import pytest
-from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.dev.partner import PartnerAccount
 from tests.support.console.pages import sign_in_with_all_roles, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.contacts import import_text, preview_and_confirm
+from tests.support.contacts import import_text, preview_and_confirm, upload_text
 from tests.support.factories import ContactFieldFactory, DestinationFactory, ListFactory
 from tests.support.letter_shop import LetterShop
 from tests.support.lists import not_on
@@ -33,8 +32,7 @@ def call(shop: LetterShop, method: str, path: str, **body: Any) -> Any:
 def upload(shop: LetterShop, content: str) -> None:
     """Import a file in the console, with the suggested mapping."""
     manager = shop.sign_in_as("Contact managers")
-    response = submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile("crm.csv", content.encode()))
-    preview_and_confirm(manager, response.url.removesuffix("mapping/"))
+    preview_and_confirm(manager, upload_text(manager, content))
 
 
 def receive(shop: LetterShop, *conditions: dict[str, Any]) -> set[str]:

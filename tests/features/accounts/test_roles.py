@@ -17,7 +17,7 @@ def test_member_can_access_only_their_own_tenants() -> None:
     other_tenant = TenantFactory.create()
     destination = DestinationFactory.create(tenant=tenant)
     _ = DestinationFactory.create(tenant=other_tenant)
-    UserFactory.create(tenants=[other_tenant])
+    UserFactory.create(tenants=[other_tenant])  # Someone else's membership grants nothing.
     scope = find_tenant_scope(UserFactory.create(tenants=[tenant]))
 
     assert scope.covers(tenant.id)

@@ -4,7 +4,6 @@ import csv
 import io
 
 import pytest
-from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.fields import MAX_FIELDS, get_fields
@@ -12,7 +11,7 @@ from exports.contacts.values import MAX_COLUMNS
 from exports.models import Tenant
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports
+from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports, upload_text
 from tests.support.lists import CallCentre, not_on
 from tests.support.privacy import suppress
 from tests.support.roles import RoleClient
@@ -57,15 +56,10 @@ def make_salesforce_file(columns: int) -> str:
     return to_csv(first | custom | last)
 
 
-def upload(manager: RoleClient, content: str) -> str:
-    file = SimpleUploadedFile("crm.csv", content.encode())
-    return manager.post("/admin/imports/new/", {"file": file, "mode": "merge"})["Location"].removesuffix("mapping/")
-
-
 def test_postal_objector_from_dynamics_is_left_out(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     centre = CallCentre(partner, local_worker)
     manager = sign_in_as("Contact managers", centre.tenant)
-    preview_and_confirm(manager, upload(manager, to_csv(DYNAMICS)))
+    preview_and_confirm(manager, upload_text(manager, to_csv(DYNAMICS)))
     values = [read_values(centre.tenant, key, normalized=True)[DYNAMICS_ID] for key in ("street", "region", "birthday")]
     assert values == ["am markt 12", "sachsen", "1980-09-12"]
     assert DYNAMICS_ID in centre.receive(centre.create())
@@ -78,7 +72,7 @@ def test_postal_objector_from_dynamics_is_left_out(partner: PartnerAccount, loca
 
 @pytest.mark.parametrize("columns", [368, pytest.param(MAX_COLUMNS, marks=pytest.mark.soak)])
 def test_suggested_mapping_of_a_wide_file_works(manager: RoleClient, tenant: Tenant, columns: int) -> None:
-    url = upload(manager, make_salesforce_file(columns))
+    url = upload_text(manager, make_salesforce_file(columns))
     page = text_of(submit_form(manager, f"{url}mapping/", column_360="new:text"))
     assert "this mapping needs 301" in page
     assert "these columns get none: Survey_284__c" in page
@@ -87,7 +81,7 @@ def test_suggested_mapping_of_a_wide_file_works(manager: RoleClient, tenant: Ten
 
     assert get_fields(tenant.id).keys() >= {"npe01_workemail_c", "npsp_do_not_contact_c"}
     assert read_values(tenant, "npo02_totaloppamount_c") == {SALESFORCE_ID: "120.0"}
-    again = upload(manager, make_salesforce_file(columns))
+    again = upload_text(manager, make_salesforce_file(columns))
     run_imports()
     assert submit_form(manager, f"{again}mapping/").status_code == 302
 

@@ -83,12 +83,13 @@ def test_exports_count_if_they_send_or_recently_sent(approved_destination: Desti
 
 
 @pytest.mark.parametrize("is_replacement", [False, True])
-@pytest.mark.parametrize("days_since_resend", [1, 31], ids=["after we read the rejection", "before we read it"])
+@pytest.mark.parametrize("days_since_resend", [2, 31], ids=["after we read the rejection", "before we read it"])
 def test_running_a_rejected_file_again_asks_if_it_was_sent_since(
     operator: RoleClient, approved_destination: Destination, days_since_resend: int, *, is_replacement: bool
 ) -> None:
     original = histories.build_failed(approved_destination) if is_replacement else None
     rejected = ExportFactory.create(destination=approved_destination, original=original, completed=True)
+    # It was delivered 32 days ago, and we read the rejection 30 days ago.
     backdate(rejected, 2)
     backdate(situations.save_rejection(rejected), 30)
     resent = situations.delivered(approved_destination)

@@ -26,7 +26,7 @@ from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
-from tests.support.sftp.scripted import ScriptedServer, allow
+from tests.support.sftp.scripted import ScriptedServer
 from tests.support.transitions import expire_lease
 from tests.support.worker import LocalWorker, armed
 
@@ -53,7 +53,7 @@ def short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_worker_continues_after_losing_the_response_to_its_claim(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    ExportFactory.create(id=uuid.UUID(int=1), canceled=True)  # The first row, by ID and by age.
+    ExportFactory.create(id=uuid.UUID(int=1), canceled=True)  # A re-read of the wrong row would find this one.
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("claim", Fault.CUT_REPLY)
 
@@ -97,6 +97,10 @@ def test_replacement_is_delivered_despite_a_lost_authorization_request(
     assert recipient.has_authorized_file(job)
 
 
+def claim_elsewhere(job: ExportJob) -> None:
+    transitions.claim(job, job.destination)
+
+
 def test_worker_uploads_nothing_under_the_authorization_of_another_attempt(
     proxy: WireProxy, proxied_worker: str, server: ScriptedServer, local_worker: LocalWorker
 ) -> None:
@@ -107,18 +111,14 @@ def test_worker_uploads_nothing_under_the_authorization_of_another_attempt(
         assert transitions.authorize(reload(job), job.destination) is Authorization.AUTHORIZED
 
     job = server.add_export(file_name="c{key}.csv")
-    server.before["write"] = [allow]
     injected = proxy.inject("authorize_delivery", Fault.DROP_REQUEST, then=authorize_another_attempt)
 
     local_worker.run(job, proxied_worker)
 
     injected.wait()
-    assert server.before["write"] == [allow], "The server received contact data."
+    assert "open" in server.requests, "The worker has prepared its upload."
+    assert "write" not in server.requests
     assert (reload(job).status, get_evidence(job)) == (Status.DELIVERING, [])
-
-
-def claim_elsewhere(job: ExportJob) -> None:
-    transitions.claim(job, job.destination)
 
 
 def stop_by_recovery(job: ExportJob) -> None:
@@ -142,13 +142,12 @@ def test_worker_leaves_the_partner_alone_if_it_has_lost_the_export_during_its_cl
     local_worker: LocalWorker,
 ) -> None:
     job = server.add_export(file_name="c{key}.csv")
-    server.before["open"] = [allow]
     injected = proxy.inject("claim", fault, then=lambda: change(job))
 
     assert local_worker.run(job, proxied_worker)
 
     injected.wait()
-    assert server.before["open"] == [allow], "A file was created on the server."
+    assert server.requests == []
     assert reload(job).status == status
 
 

@@ -163,9 +163,10 @@ def test_refused_connection_puts_the_destination_on_hold(
     assert reload(job).attempt_count == 1, "no new attempt starts during the hold"
 
 
-def test_export_is_not_checked_while_the_previous_file_is_uncollected(
+def test_uncollected_file_holds_an_export_before_its_safety_checks(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
+    # Without contacts, a safety check would hold the export for another cause.
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"file_name": "c.csv"})
     (partner.directory / "c.csv").touch()
     job = ExportFactory.create(destination=recipient.destination)

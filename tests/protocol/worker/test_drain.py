@@ -204,7 +204,7 @@ def test_shutdown_lets_a_worker_finish_publishing_its_file(
 def test_unknown_outcome_is_left_to_recovery_with_its_last_evidence(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
-    """Only a bucket's transport ends like this. The test takes its place, because a bucket needs another process."""
+    """Only a bucket's transport ends like this, and a bucket needs another process. So call `finish()` as it does."""
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0)
     job = ExportFactory.create(destination=recipient.destination, delivering=True)
     export = find_with_sources(job.id)

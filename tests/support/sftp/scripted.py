@@ -40,6 +40,8 @@ class ScriptedServer:
         self.root = troubled.server.root
         self.before: dict[str, list[Hook]] = defaultdict(list)
         self.after: dict[str, list[Hook]] = defaultdict(list)
+        self.requests: list[str] = []
+        """The kind of each request that has arrived, such as "open" or "write"."""
         self.collects_at_once = True
         self.collected: list[str] = []
         self.data: list[bytes] = []
@@ -69,6 +71,7 @@ class ScriptedServer:
         path.write_bytes(content)
 
     async def _before(self, request: str, files: FlakyFiles) -> None:
+        self.requests.append(request)
         if self.before[request]:
             await self.before[request].pop(0)(files)
 
