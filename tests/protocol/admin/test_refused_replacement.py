@@ -252,7 +252,8 @@ def test_advice_does_not_end_the_request_to_delete_a_mistake(
 def test_earlier_replacement_that_arrived_is_corrected_after_the_refused_one_is_denied(
     clerk: RoleClient, approved_destination: Destination
 ) -> None:
-    ExportFactory.create(destination=approved_destination, own_contact=True)  # It is active, but replaces nothing.
+    other = ExportFactory.create(destination=approved_destination, own_contact=True, failed=True)
+    ExportFactory.create(original=other)  # The replacement of another export is no obstacle.
     original = ExportFactory.create(destination=approved_destination, failed=True)
     arrived = situations.mark_as_not_delivered(ExportFactory.create(original=original, publish_timed_out=True))
     situations.refuse_replacement(original)

@@ -94,15 +94,18 @@ def test_broker_outage_leaves_outbox_messages_unpublished(
     assert get_unpublished_ids() == set()
 
 
-def test_idle_dispatcher_is_reported_as_healthy_during_a_broker_outage(
-    relay: Relay, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_idle_dispatcher_does_not_fail_during_a_broker_outage(relay: Relay) -> None:
+    relay.set_accept_mode(AcceptMode.RESET)
+
+    assert dispatch() == 0
+
+
+def test_running_dispatcher_is_reported_as_healthy(local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch) -> None:
     def is_healthy() -> bool:
         components, _ = read_heartbeats()
         return any(component.name == "dispatcher" and component.is_healthy for component in components)
 
     monkeypatch.setattr(dispatcher, "IDLE_SECONDS", 0.05)  # Shortens the wait for it to stop.
-    relay.set_accept_mode(AcceptMode.RESET)
     stopped = threading.Event()
 
     running = local_worker.call(lambda: run_as("dispatcher", dispatcher.run, stopped), using="dispatcher")
