@@ -1,6 +1,7 @@
 """The records show who started an export, and which partner got which of a person's data."""
 
 import pytest
+from django.db import connection
 
 from config.dev.partner import PartnerAccount
 from exports.models import AuditEntry, Tenant
@@ -44,3 +45,17 @@ def test_privacy_officer_downloads_who_received_a_person(partner: PartnerAccount
     assert shop.read_files() == {"contacts-1.csv": b"external_id,email\nbob,bob@example.org\n"}
     assert download_disclosures(officer, "bob") == [("Letter shop", "Delivered", "external_id, email")]
     assert download_disclosures(officer, "ann") == []
+
+
+def test_disclosure_is_recorded_for_a_contact_with_a_number_above_65535(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    """Organizations share one sequence of numbers, so a later one may have no contact in a bitmap's first part."""
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT setval(pg_get_serial_sequence('contacts', 'id'), 200000)")
+    shop = LetterShop(partner, local_worker, ANN_AND_BOB)
+
+    shop.export()
+
+    disclosures = download_disclosures(shop.sign_in_as("Privacy officers"), "bob")
+    assert disclosures == [("Letter shop", "Delivered", "external_id, email")]

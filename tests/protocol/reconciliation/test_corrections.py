@@ -23,13 +23,19 @@ from reconciliation.polling import poll_due_destinations
 from tests.support import decisions, situations, transitions
 from tests.support.console.banners import give_answer, read_choice
 from tests.support.console.pages import EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
-from tests.support.constants import ALIASES
+from tests.support.constants import ALIASES, CONTENT
 from tests.support.export_series import ExportSeries
-from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, OverwriteAgreementFactory
+from tests.support.factories import (
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    OverwriteAgreementFactory,
+    Recipient,
+)
 from tests.support.queries import get_file_hash, reload
 from tests.support.rewinds import finish_review, rewind_database
 from tests.support.roles import run_as
-from tests.support.worker import LocalWorker, paused_at
+from tests.support.worker import LocalWorker, armed, paused_at
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=[*ALIASES, "retention"]),
@@ -230,6 +236,16 @@ def test_bare_yes_corrects_nothing_after_a_restore(
     assert decisions.correct(job, Status.COMPLETED) is result
 
 
+def test_bare_yes_does_not_correct_a_replacement_of_an_export_from_before_a_restore(recipient: Recipient) -> None:
+    """The restore may have erased another delivery under the same name, although the replacement is newer."""
+    original = ExportFactory.create(destination=recipient.destination, failed=True)
+    restore_and_review(recipient.tenant)
+    replacement = ExportFactory.create(original=original, publish_timed_out=True)
+    situations.save_yes(situations.mark_as_not_delivered(replacement))
+
+    assert decisions.correct(reload(replacement), Status.COMPLETED) is DecisionResult.NOT_PROVED
+
+
 def test_bare_yes_corrects_nothing_once_the_partner_cannot_tell(destination: Destination) -> None:
     job = situations.save_cannot_tell(situations.save_yes(situations.denied(destination)))
 
@@ -398,6 +414,24 @@ def test_replacement_is_not_offered_a_correction_once_another_has_found_the_orig
 
     assert "Because of another replacement, this one cannot be marked as delivered." in text_of(page)
     assert read_choice(clerk.get(export_url(denied.id, "answer")), "received").button == "Save the answer"
+
+
+def test_replacement_that_found_the_original_is_not_its_own_obstacle(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    """It was authorized, and retention has blanked the proof that it sent nothing. So *Correct* opens for it."""
+    original = ExportFactory.create(destination=recipient.destination, unknown=True)
+    job = ExportFactory.create(original=original)
+    with armed("authorize.after", lambda: recipient.file_path(original).write_bytes(CONTENT)):
+        local_worker.run(job)
+    assert reload(job).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    claims = ExportAttemptEvent.objects.filter(kind=EventKind.CLAIMED)
+    claims.update(recorded_at=F("recorded_at") - timedelta(days=1_100))
+    assert run_as("retention", remove_expired)["evidence"] > 0
+
+    page = sign_in_as(STAFF, recipient.tenant).get(export_url(job.id, "correct"))
+
+    assert "Because of another replacement" not in text_of(page)
 
 
 def test_name_and_size_are_refused_if_the_attempt_never_published() -> None:
