@@ -188,9 +188,10 @@ class Published(EvidenceRecord):
 
 
 class NameTaken(EvidenceRecord):
-    """What an attempt found under its final names, when a file there kept it from publishing.
+    """What was found under an attempt's final names, when a file there kept it from publishing.
 
-    It says nothing about whose file that was, so no proof rule reads it.
+    For a replacement, the check can be any that was recorded since its approval. A mere report leaves no such record.
+    The record says nothing about whose file that was, so no proof rule reads it.
     """
 
     kind: Literal["name_taken"] = "name_taken"

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
-from exports.delivery.evidence import Evidence, FoundByReplacement, PartnerStatement
+from exports.delivery.evidence import Document, Evidence, FoundByReplacement, PartnerStatement, Unreadable
 from exports.delivery.facts import ExpectedFile
 
 
@@ -49,3 +49,19 @@ def find_current_statement(evidence: Sequence[Evidence]) -> PartnerStatement | N
         if isinstance(record, PartnerStatement):
             return record
     return None
+
+
+def has_undenied_finding(evidence: Sequence[Evidence]) -> bool:
+    """Return whether a replacement has found the file, and the partner's last word since then is not a denial."""
+    is_found = False
+    is_denied = False
+    for record in evidence:
+        match record:
+            case FoundByReplacement():
+                is_found = True
+                is_denied = False
+            case PartnerStatement():
+                is_denied = not record.received
+            case Document(is_partner_answer=True) | Unreadable():
+                is_denied = False  # "They cannot tell" takes a denial back, and retention blanks that answer.
+    return is_found and not is_denied

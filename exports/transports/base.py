@@ -28,9 +28,11 @@ POLL: Final = "the partner poll"
 
 
 class DeliveryRecorder(Protocol):
-    """The interface through which a delivery stores evidence and puts a partner's exports on hold.
+    """The interface through which a delivery stores and reads evidence, and puts a partner's exports on hold.
 
-    The methods do not raise an exception if the database is unreachable.
+    If the database is unreachable for longer than the lease, `append_to_original()` and
+    `load_evidence_since_approval()` raise its error. Both precede the intent to publish, so nothing is published.
+    The other methods do not raise an exception if the database is unreachable.
     """
 
     def append(self, record: Evidence) -> bool:
@@ -44,6 +46,15 @@ class DeliveryRecorder(Protocol):
 
     def append_to_original(self, record: Evidence) -> None:
         """Store an evidence record about the delivery of the export that this one replaces."""
+
+    def load_evidence_since_approval(self) -> Sequence[Evidence]:
+        """Return what has been stored for this delivery key since this replacement was created, oldest first.
+
+        The result is empty for an export that is no replacement.
+
+        Raises:
+            NewerDataError: A newer release has stored one of the records.
+        """
 
     def hold(self, cause: HoldCause, message: str) -> None:
         """Put the partner on hold, so that its other exports wait."""

@@ -20,6 +20,7 @@ from exports.errors import PartnerUnavailableError
 from exports.files.names import find_file_time, reserve_name
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob, Selection
+from exports.queries.delivery_case import load_evidence_since_approval
 from exports.queue.holds import STRANDED_AFTER, end_refused_hold, hold_destination, wake_next
 from exports.queue.sources import ExportWithSources
 from exports.states import FailureReason, PublishingResult, Status, WriteResult
@@ -143,6 +144,9 @@ class Attempt:
                 detail=encode(record),
             )
         )
+
+    def load_evidence_since_approval(self) -> tuple[Evidence, ...]:
+        return self.read(partial(load_evidence_since_approval, self.job))
 
     def finish(self, file: ExportFile, verdict: Verdict, evidence: Evidence | None) -> None:
         """Record the outcome of the delivery, together with its last evidence.

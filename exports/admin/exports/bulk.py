@@ -112,7 +112,7 @@ RESULTS: dict[str, str] = {
     GIVEN_UP: "Skipped, because it was dismissed. Its own page says why",
     DISPUTED: "Skipped, because its record is disputed. Review it individually",
     CANCELLED_TOO_LATE: "Skipped, because someone tried to cancel it. Review it individually",
-    NAME_TAKEN: "Skipped, because its last replacement found a file of its name. Review it individually",
+    NAME_TAKEN: "Skipped, because the name of its last replacement was taken. Review it individually",
     MAY_HAVE_ARRIVED: "Skipped, because it may have arrived. Its own page says what to do",
     NOT_TICKED: "Skipped, because you did not tick it",
     BEFORE_UPGRADE: "Skipped, because an upgrade came first. Start again under Needs attention",

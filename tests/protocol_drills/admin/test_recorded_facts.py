@@ -156,7 +156,7 @@ def test_file_that_is_not_the_originals_must_be_removed_first(series: ExportSeri
     assert "The original may have arrived." not in text_of(page)
 
     plan = plan_bulk_replacement(user, replacement)
-    assert "Its last replacement found a file of its name" in text_of(user.get(plan)).partition("Left out (1)")[2]
+    assert "The name of its last replacement was taken" in text_of(user.get(plan)).partition("Left out (1)")[2]
 
     series.path(original).unlink()
     submit_form(user, export_url(replacement.id, "replace"), **REPLACEMENT_ANSWERS)
@@ -172,7 +172,7 @@ def test_name_conflict_of_an_earlier_release_may_be_the_original(
     stale_tab = fields_of(approver.get(export_url(original.id, "replace")))
     replacement = ExportFactory.create(original=original, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED)
 
-    assert "had a file of this name. This export delivered nothing." in read(staff, replacement)
+    assert "had already reached the partner. This export delivered nothing." in read(staff, replacement)
     assert list(find_suggested(staff.get(export_url(replacement.id)))) == ["Ask the partner about the original"]
     approver.post(export_url(original.id, "replace"), stale_tab | REPLACEMENT_ANSWERS)
     assert list(ExportJob.objects.filter(replaces_job_id=original.id)) == [replacement]

@@ -145,7 +145,7 @@ CLAIMS: Final = (
     ),
     Claim(
         OWNERSHIP,
-        r"folder already had a file|The file's name was taken|While that file is there",
+        r"folder already had a file|had already reached the partner|The file's name was taken|While that file is there",
         lambda truth, job: bool(truth.list_found(job)),
     ),
     Claim(

@@ -123,6 +123,9 @@ class MemoryRecorder:
     def append_to_original(self, record: Evidence) -> None:
         """Discard the record: these tests have no history for the original."""
 
+    def load_evidence_since_approval(self) -> tuple[Evidence, ...]:
+        return ()
+
     def hold(self, cause: HoldCause, message: str) -> None:
         self.holds.append((cause, message))
         self.on_hold()

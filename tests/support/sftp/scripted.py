@@ -51,9 +51,11 @@ class ScriptedServer:
         troubled.behaviour.before = self._before
         troubled.behaviour.after = self._after
 
+    def add_partner(self, **terms: Any) -> Destination:
+        return self._troubled.add_partner(self._tenant, "Print shop", **{"file_name": "c{n}.csv"} | terms)
+
     def add_export(self, **terms: Any) -> ExportJob:
-        partner = self._troubled.add_partner(self._tenant, "Print shop", **{"file_name": "c{n}.csv"} | terms)
-        return ExportFactory.create(destination=partner)
+        return ExportFactory.create(destination=self.add_partner(**terms))
 
     def collect(self, response: str = "") -> None:
         """Take all files. Respond to each data file by writing `response`, a pattern such as "done/{name}"."""
