@@ -1,4 +1,6 @@
-"""Warns that privacy requests by phone may miss people, because nothing says which country their numbers are in."""
+"""Warns that privacy requests by phone may miss people, because their numbers get no country, or the wrong one."""
+
+from typing import Final
 
 from django.utils.text import get_text_list
 
@@ -12,24 +14,47 @@ from exports.imports.reading.phone_columns import find_code_columns, find_split_
 from exports.imports.reading.tables import Table
 from exports.models import ContactImport
 
+_SEVERAL_COUNTRIES: Final = (
+    "If they are from several, add a column of countries to your file or query, and start again."
+)
+_WRONG_COUNTRY: Final = "A wrong default country can give a contact a stranger's number."
+
 
 def warn_of_national_numbers(record: ContactImport, settings: ImportSettings) -> Notice | None:
     """Return the warning for a paused import, if it were completed with these columns and no default country."""
-    headers = _find_national_columns(record, settings)
-    if not headers:
+    gap = _describe_gap(record, settings)
+    if not gap:
         return None
-    names = get_text_list([f"“{header}”" for header in headers], "and")
-    sentence = (
-        f"Some numbers in {names} have no country code. "
-        "If these people object or ask for erasure, we may not find them by their number."
-    )
+    sentence = f"{gap} If these people object or ask for erasure, we may not find them by their number."
     steps = (
         "If all those numbers are from one country, choose it as the “Default country” below.",
-        "If they are from several, add a column of countries to your file or query, and start again.",
-        "A wrong default country can give a contact a stranger's number.",
+        _SEVERAL_COUNTRIES,
+        _WRONG_COUNTRY,
         "You can still import this file as it is, for example if these contacts already have a country.",
     )
     return Notice("amber", sentence, steps)
+
+
+def warn_of_inherited_country(record: ContactImport, settings: ImportSettings, country_name: str) -> Notice | None:
+    """Like `warn_of_national_numbers()`, for a default country that was chosen for an earlier file."""
+    gap = _describe_gap(record, settings)
+    if not gap:
+        return None
+    sentence = f"{gap} They will get the country “{country_name}”, as in an earlier import."
+    steps = (
+        "If all those numbers are from that country, leave it as it is.",
+        "If all are from another country, choose that as the “Default country” below.",
+        _SEVERAL_COUNTRIES,
+        f"{_WRONG_COUNTRY} We can then miss their objection, or erase them in the stranger's place.",
+        "A contact that already has a country keeps it.",
+    )
+    return Notice("amber", sentence, steps)
+
+
+def _describe_gap(record: ContactImport, settings: ImportSettings) -> str:
+    """Return the sentence that names the columns whose numbers need a default country, or an empty string."""
+    names = get_text_list([f"“{header}”" for header in _find_national_columns(record, settings)], "and")
+    return f"Some numbers in {names} have no country code." if names else ""
 
 
 def _find_national_columns(record: ContactImport, settings: ImportSettings) -> list[str]:

@@ -4,7 +4,8 @@ import pytest
 from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
-from tests.support.console.pages import sign_in_as, submit_form, text_of
+from exports.models import Tenant
+from tests.support.console.pages import fields_of, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, preview_and_confirm, run_imports, upload_text
 from tests.support.crm import PAGES, Crm
@@ -73,6 +74,55 @@ def test_mapping_page_does_not_warn_if_a_country_would_not_help(manager: RoleCli
 
     assert "Map the columns" in text_of(page)
     assert WARNING not in text_of(page)
+
+
+def upload_british_file(manager: RoleClient) -> None:
+    preview_and_confirm(manager, upload_text(manager, "id,Phone\n1,020 7946 0958\n"), default_country="GB")
+
+
+@pytest.mark.parametrize(
+    ("content", "is_named"),
+    [
+        pytest.param("id,Phone,State\n2,(207) 946-0958,NY\n", True, id="one more column"),
+        pytest.param("id,Phone\n2,(207) 946-0958\n", True, id="repeated upload"),
+        pytest.param("id,Phone,State\n2,+1 207 946 0958,NY\n", False, id="country codes"),
+        pytest.param("id,Phone,Country\n2,(207) 946-0958,US\n", False, id="column of countries"),
+    ],
+)
+def test_mapping_page_names_an_inherited_country_if_numbers_need_it(
+    manager: RoleClient, content: str, *, is_named: bool
+) -> None:
+    upload_british_file(manager)
+    url = upload_text(manager, content)
+    run_imports()
+
+    page = manager.get(f"{url}mapping/")
+
+    assert fields_of(page)["default_country"] == "GB"
+    assert ("They will get the country “United Kingdom”" in text_of(page)) is is_named
+
+
+def test_mapping_page_does_not_call_a_country_inherited_that_was_chosen_for_this_file(manager: RoleClient) -> None:
+    upload_british_file(manager)
+    url = upload_text(manager, "id,Phone,State\n2,(207) 946-0958,NY\n")
+    submit_form(manager, f"{url}mapping/", default_country="US")
+    run_imports()
+
+    page = manager.get(f"{url}mapping/")
+
+    assert fields_of(page)["default_country"] == "US"
+    assert "have no country code" not in text_of(page)
+
+
+def test_mapping_page_warns_of_no_country_if_it_cannot_offer_the_inherited_one(
+    manager: RoleClient, tenant: Tenant
+) -> None:
+    import_text(tenant, "external_id,Phone\n1,044 123 456\n", "--default-country=Kosovo")
+    url = upload_text(manager, "external_id,Phone,City\n2,044 123 457,Peja\n")
+
+    page = manager.get(f"{url}mapping/")
+
+    assert WARNING in text_of(page)
 
 
 def find_person(crm: Crm, **details: str) -> str:
