@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import os
 import subprocess
+from collections.abc import Callable
+from itertools import permutations
 from typing import Any
 
 import pytest
@@ -11,17 +13,19 @@ from standardwebhooks import WebhookVerificationError
 
 from config.dev.demo.receivers import WebhookReceiver
 from config.embedded.processes import PROJECT
-from exports.models import Destination, Tenant
+from exports.models import Destination, ExportJob, Tenant
 from exports.notifications import sending
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import issue_secret
+from tests.support import situations
+from tests.support.constants import ALIASES
 from tests.support.docs.pages import find_code_blocks, get_example
 from tests.support.factories import ApiTestClientFactory, ExportFactory, SubscriptionFactory
 from tests.support.roles import run_as
 from tests.support.subscriptions import send_all
 from tests.support.transitions import cancel
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 SECRET = "whsec_c2VjcmV0IHdpdGggYSBudWxsIABieXRl"
 SEND_TEST, READ_FEED = find_code_blocks(PROJECT / "docs/guides/receive-events.md", "bash")
 
@@ -35,22 +39,63 @@ def run(script: str, **variables: str) -> str:
     return done.stdout
 
 
-def test_python_example_verifies_signatures_and_follows_a_replacement(
-    tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch
+@pytest.fixture
+def guide() -> dict[str, Any]:
+    names: dict[str, Any] = {}
+    exec(get_example("guides/receive-events.md", "def read_webhook"), names)  # noqa: S102 - the guide's own example
+    return names
+
+
+@pytest.fixture
+def sent(monkeypatch: pytest.MonkeyPatch) -> list[tuple[dict[str, str], bytes]]:
+    """The headers and the body of each webhook that is posted."""
+    requests: list[tuple[dict[str, str], bytes]] = []
+    monkeypatch.setattr(sending, "post", lambda _url, body, headers: requests.append((headers, body)))
+    return requests
+
+
+def correct_to_delivered(destination: Destination) -> ExportJob:
+    return situations.correct_to_delivered(situations.denied(destination))
+
+
+def fail_after_replacement(destination: Destination) -> ExportJob:
+    return situations.mark_as_not_delivered(situations.deliver_replacement(situations.unknown(destination)))
+
+
+@pytest.mark.parametrize(
+    ("create", "is_sent"),
+    [(situations.corrected_against_proof, False), (correct_to_delivered, True), (fail_after_replacement, True)],
+)
+def test_python_example_ends_with_the_recorded_outcome_in_any_order(
+    guide: dict[str, Any],
+    sent: list[tuple[dict[str, str], bytes]],
+    destination: Destination,
+    create: Callable[[Destination], ExportJob],
+    *,
+    is_sent: bool,
 ) -> None:
-    guide: dict[str, Any] = {}
-    exec(get_example("guides/receive-events.md", "def read_webhook"), guide)  # noqa: S102 - the guide's own example
-    sent: list[Any] = []
-    monkeypatch.setattr(sending, "post", lambda _url, body, headers: sent.append((headers, body)))
-    original = ExportFactory.create(destination=destination, failed=True)
+    webhook = SubscriptionFactory.create(tenant=destination.tenant, url="https://crm.example.org/")
+    secret = run_as("api", issue_secret, webhook)
+    job = create(destination)
     send_all()
-    secret = run_as("api", issue_secret, SubscriptionFactory.create(tenant=tenant, url="https://crm.example.org/"))
-    ExportFactory.create(original=original, completed=True)
+    events = [guide["read_webhook"](secret, headers, body) for headers, body in sent]
+    assert {"export.Completed", "export.Failed"} <= {event["type"] for event in events}
+
+    for order in permutations(events):
+        outcomes: dict[str, Any] = {}
+        for event in order:
+            guide["save_outcome"](outcomes, event)
+        assert guide["is_sent"](outcomes, str(job.id)) is is_sent
+
+
+def test_python_example_refuses_a_wrong_signature(
+    guide: dict[str, Any], sent: list[tuple[dict[str, str], bytes]], destination: Destination
+) -> None:
+    run_as("api", issue_secret, SubscriptionFactory.create(tenant=destination.tenant, url="https://crm.example.org/"))
+    ExportFactory.create(destination=destination, completed=True)
     send_all()
 
-    ((headers, body),) = sent
-    event = guide["read_webhook"](secret, headers, body)
-    assert guide["find_delivered_export"](event) == str(original.id)
+    headers, body = sent[-1]
     with pytest.raises(WebhookVerificationError):
         guide["read_webhook"](SECRET, headers, body)
 
