@@ -45,8 +45,8 @@ def warn_of_inherited_country(record: ContactImport, settings: ImportSettings, c
         "If all those numbers are from that country, leave it as it is.",
         "If all are from another country, choose that as the “Default country” below.",
         _SEVERAL_COUNTRIES,
-        f"{_WRONG_COUNTRY} We can then miss their objection, or erase them in the stranger's place.",
-        "A contact that already has a country keeps it.",
+        f"{_WRONG_COUNTRY} We could then miss the contact's objection, or erase the contact when the stranger asks.",
+        "The default does not apply to contacts that already have a country.",
     )
     return Notice("amber", sentence, steps)
 

@@ -58,9 +58,9 @@ def import_text(
     return output.getvalue()
 
 
-def upload_text(web_client: RoleClient, content: str) -> str:
+def upload_text(web_client: RoleClient, content: str, name: str = "crm.csv") -> str:
     """Upload a file of contacts in the console, to be merged, and return the address of its import."""
-    file = SimpleUploadedFile("crm.csv", content.encode())
+    file = SimpleUploadedFile(name, content.encode())
     response = submit_form(web_client, "/admin/imports/new/", file=file, mode="merge")
     return str(response["Location"]).removesuffix("mapping/")
 

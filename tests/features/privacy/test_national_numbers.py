@@ -102,6 +102,17 @@ def test_mapping_page_names_an_inherited_country_if_numbers_need_it(
     assert ("They will get the country “United Kingdom”" in text_of(page)) is is_named
 
 
+def test_mapping_page_names_the_country_of_the_upload_that_a_file_repeats(manager: RoleClient) -> None:
+    upload_british_file(manager)
+    other_feed = upload_text(manager, "id,Phone\n2,(207) 946-0958\n", name="us.csv")
+    run_imports()
+    preview_and_confirm(manager, other_feed, default_country="US")
+    url = upload_text(manager, "id,Phone\n1,020 7946 0958\n")
+    run_imports()
+
+    assert "They will get the country “United Kingdom”" in text_of(manager.get(f"{url}mapping/"))
+
+
 def test_mapping_page_does_not_call_a_country_inherited_that_was_chosen_for_this_file(manager: RoleClient) -> None:
     upload_british_file(manager)
     url = upload_text(manager, "id,Phone,State\n2,(207) 946-0958,NY\n")

@@ -48,7 +48,7 @@ def guide() -> dict[str, Any]:
 
 @pytest.fixture
 def sent(monkeypatch: pytest.MonkeyPatch) -> list[tuple[dict[str, str], bytes]]:
-    """The headers and the body of each webhook that is posted."""
+    """Collect the headers and the body of each webhook that is posted."""
     requests: list[tuple[dict[str, str], bytes]] = []
     monkeypatch.setattr(sending, "post", lambda _url, body, headers: requests.append((headers, body)))
     return requests
