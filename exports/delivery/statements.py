@@ -63,5 +63,6 @@ def has_undenied_finding(evidence: Sequence[Evidence]) -> bool:
             case PartnerStatement():
                 is_denied = not record.received
             case Document(is_partner_answer=True) | Unreadable():
-                is_denied = False  # "They cannot tell" takes a denial back, and retention blanks that answer.
+                # "They cannot tell" takes a denial back. Retention blanks it, so any blanked record may have been that.
+                is_denied = False
     return is_found and not is_denied

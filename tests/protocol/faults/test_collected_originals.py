@@ -254,11 +254,11 @@ def test_partner_gets_one_copy_wherever_a_replacement_is_interrupted_after_a_rec
 
 
 @pytest.mark.parametrize(
-    ("size_identifies", "reason"),
-    [(False, FailureReason.FINAL_NAME_OCCUPIED), (True, FailureReason.ORIGINAL_DELIVERED)],
+    ("size_identifies", "reason", "findings"),
+    [(False, FailureReason.FINAL_NAME_OCCUPIED, 0), (True, FailureReason.ORIGINAL_DELIVERED, 1)],
 )
 def test_replacement_that_reconnects_ends_as_if_the_file_were_still_there(
-    server: ScriptedServer, local_worker: LocalWorker, reason: FailureReason, *, size_identifies: bool
+    server: ScriptedServer, local_worker: LocalWorker, reason: FailureReason, findings: int, *, size_identifies: bool
 ) -> None:
     original = arrive_unseen(local_worker, server.add_export(size_identifies=size_identifies, **READS_BACK))
     job = replace(original)
@@ -267,8 +267,19 @@ def test_replacement_that_reconnects_ends_as_if_the_file_were_still_there(
     with armed("connect.before", in_turn(None, server.collect)):
         local_worker.run(job)
 
+    assert server.collected == ["c1.csv"]  # So it has reconnected.
     assert (count_copies(server), reload(job).failure_reason) == (1, reason)
-    assert count_records(original, FoundByReplacement) == size_identifies
+    assert count_records(original, FoundByReplacement) == findings
+
+
+def test_replacement_heeds_a_late_proof_by_immediate_pickup(server: ScriptedServer, local_worker: LocalWorker) -> None:
+    server.collects_at_once = True
+    server.after["rename"] = [hang_up]
+    job = replace_while_stalled(local_worker, server.add_export(immediate_pickup=True))
+
+    local_worker.run(job)
+
+    assert (count_copies(server), reload(job).failure_reason) == (1, FailureReason.FINAL_NAME_OCCUPIED)
 
 
 def test_requeued_replacement_still_says_what_it_saw(server: ScriptedServer, local_worker: LocalWorker) -> None:
@@ -373,6 +384,21 @@ def test_finding_stops_a_later_replacement_unless_the_partner_has_denied_the_fil
     local_worker.run(replace(original))
 
     assert (count_copies(server), count_records(original, FoundByReplacement)) == (copies, 1)
+
+
+def test_acknowledgment_that_was_found_and_denied_is_not_recorded_as_found_again(
+    server: ScriptedServer, local_worker: LocalWorker
+) -> None:
+    original = arrive_unseen(local_worker, server.add_export(**ACKNOWLEDGES))
+    job = replace(original)
+    server.collect(DONE)
+    die_at("failed.before", local_worker, job)
+    requeue(job)
+    save_no(original)
+
+    local_worker.run(job)
+
+    assert (count_copies(server), count_records(original, FoundByReplacement)) == (1, 1)
 
 
 def test_denial_that_was_taken_back_stays_so_after_retention(server: ScriptedServer, local_worker: LocalWorker) -> None:

@@ -431,6 +431,7 @@ def test_replacement_that_found_the_original_is_not_its_own_obstacle(
 
     page = sign_in_as(STAFF, recipient.tenant).get(export_url(job.id, "correct"))
 
+    assert read_choice(page, "received").button
     assert "Because of another replacement" not in text_of(page)
 
 
