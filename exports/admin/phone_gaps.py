@@ -45,7 +45,8 @@ def warn_of_inherited_country(record: ContactImport, settings: ImportSettings, c
         "If all those numbers are from that country, leave it as it is.",
         "If all are from another country, choose that as the “Default country” below.",
         _SEVERAL_COUNTRIES,
-        f"{_WRONG_COUNTRY} We could then miss the contact's objection, or erase the contact when the stranger asks.",
+        _WRONG_COUNTRY,
+        "We could then miss the contact's own objection, or erase the contact if the stranger asks for erasure.",
         "The default does not apply to contacts that already have a country.",
     )
     return Notice("amber", sentence, steps)

@@ -345,7 +345,7 @@ def test_replacement_that_has_only_a_report_claims_no_sighting_and_leads_to_a_tr
     pages = [user.get(url) for url in (export_url(job.id), export_url(original.id), export_url(original.id, "replace"))]
     texts = [*map(text_of, pages), api_client.get(f"{job.id}/").text, api_client.get(f"{job.id}/events/").text]
     for text in texts:
-        assert "A file of this name had already reached the partner." in text
+        assert "file of this name had already reached the partner." in text
         assert not re.search("already had a file|While that file is there", text)
     assert (count_records(job, NameTaken), count_records(original, FoundByReplacement)) == (0, 0)
 

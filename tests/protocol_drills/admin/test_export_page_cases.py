@@ -138,7 +138,10 @@ def test_banner_says_what_happened_why_and_who_acts(
             FailureReason.ATTEMPTS_EXHAUSTED,
             "Our system was interrupted once while preparing the file. Nothing was sent.",
         ),
-        (FailureReason.FINAL_NAME_OCCUPIED, "A file of this name had already reached the partner."),
+        (
+            FailureReason.FINAL_NAME_OCCUPIED,
+            "Our records suggest that a file of this name had already reached the partner.",
+        ),
         (FailureReason.ORIGINAL_DELIVERED, "The original export was recorded as delivered, so nothing was sent again."),
     ],
 )
