@@ -115,6 +115,20 @@ def test_tenant_rotation_continues_from_batch_to_batch(
     assert len(get_queued_job_ids(empty_broker)) == 21
 
 
+@pytest.mark.usefixtures("empty_broker")
+def test_every_tenant_has_a_turn_before_any_has_a_second() -> None:
+    tenants = [uuid.UUID(int=number) for number in range(1, 7)]
+    for tenant in tenants:
+        add_wake_ups(tenant, 5)
+    rotation = dispatcher.Rotation()
+
+    dispatch(3, rotation)
+    dispatch(3, rotation)
+
+    served = OutboxMessage.objects.exclude(published_at=None).values_list("tenant_id", flat=True)
+    assert sorted(served) == tenants
+
+
 @pytest.mark.parametrize("batch", [2, 4, 6, 10])
 @pytest.mark.usefixtures("empty_broker")
 def test_partners_of_each_tenant_take_turns_however_many_partners_another_has(batch: int) -> None:
