@@ -21,6 +21,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, Recipient
 from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
+from tests.support.situations import corrected_against_proof, save_no, save_rejection
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -209,6 +210,36 @@ def test_tick_covers_no_export_that_joined_its_group_later(
 
     assert STALE_FORM in text_of(approver.post(url, form, follow=True))
     assert run_and_list_replaced() == set()
+
+
+def test_row_shows_our_records_beside_the_partners_no(approver: RoleClient, approved_destination: Destination) -> None:
+    original = save_no(save_rejection(corrected_against_proof(approved_destination)))
+    save_rejection(deny(ExportFactory.create(original=original, unknown=True)))
+
+    text = text_of(approver.get(plan(approver, original)))
+
+    acceptance = f"Their server accepted contacts-{original.delivery_key[:8]}….csv."
+    rejection = f"{approved_destination.name} rejected the file: “Bad header”."
+    assert f"recorded by rosa). From our own records: {acceptance} {rejection}" in text
+    assert text.count(rejection) == 1
+
+
+def test_rejection_while_the_form_is_open_refuses_it_once(
+    approver: RoleClient, approved_destination: Destination
+) -> None:
+    job = create_denied(approved_destination)
+    url = plan(approver, job)
+    form = tick(approver.get(url), deduplicates="no")
+    save_rejection(job)
+
+    refusal = approver.post(url, form, follow=True)
+
+    assert STALE_FORM in text_of(refusal)
+    assert "rejected the file" in text_of(refusal)
+    assert run_and_list_replaced() == set()
+
+    approver.post(url, tick(refusal, deduplicates="no"))
+    assert run_and_list_replaced() == {job.id}
 
 
 NEWS: dict[str, Callable[[ExportJob], object]] = {

@@ -12,7 +12,6 @@ import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
-from exports.actions.create_export import Created
 from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import FoundByReplacement, NameTaken
 from exports.models import Destination, ExportAttemptEvent, ExportJob
@@ -24,14 +23,15 @@ from tests.support import decisions, transitions
 from tests.support.console.banners import give_answer
 from tests.support.console.pages import find_suggested, sign_in_with_all_roles, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.factories import ApiTestClient, ExportFactory, OverwriteAgreementFactory
+from tests.support.factories import ApiTestClient, ExportFactory
+from tests.support.faults.originals import arrive_unseen, deny, die_at, get_lost, publish_late, replace
 from tests.support.faults.scenarios import AFTER_AUTHORIZATION, BEFORE_AUTHORIZATION
 from tests.support.privacy import expire_retention_period
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.s3.partner import BucketPartner
-from tests.support.sftp.scripted import ScriptedServer, allow, die, hang_up, in_turn, poll, take_over
-from tests.support.situations import mark_as_not_delivered, save_cannot_tell, save_no
+from tests.support.sftp.scripted import ScriptedServer, allow, die, hang_up, in_turn, poll
+from tests.support.situations import save_cannot_tell, save_no
 from tests.support.worker import LocalWorker, armed
 
 pytestmark = [
@@ -50,50 +50,14 @@ def _slow_partner(server: ScriptedServer) -> None:
     server.collects_at_once = False
 
 
-def die_at(point: str, worker: LocalWorker, job: ExportJob) -> None:
-    with armed(point, die), suppress(SystemExit):
-        worker.run(job)
-
-
 def requeue(job: ExportJob) -> None:
     transitions.expire_lease(job)
     assert recover().requeued == 1
 
 
-def arrive_unseen(worker: LocalWorker, job: ExportJob) -> ExportJob:
-    """Leave an export's outcome unknown, and its file at the partner."""
-    with armed("delivery.before_publish", partial(take_over, job)):
-        die_at("delivery.after_publish", worker, job)
-    return reload(job)
-
-
-def get_lost(worker: LocalWorker, job: ExportJob) -> ExportJob:
-    """Leave an export's outcome unknown, and nothing at the partner."""
-    die_at("delivery.before_publish", worker, job)
-    take_over(job)
-    return reload(job)
-
-
-def deny(job: ExportJob) -> ExportJob:
-    return mark_as_not_delivered(save_no(reload(job)))
-
-
-def replace(job: ExportJob, *, overwrites: bool = False) -> ExportJob:
-    agreement = OverwriteAgreementFactory.create(destination=job.destination).ref if overwrites else None
-    created = decisions.request_replacement(reload(job), overwrite_agreement_ref=agreement)
-    assert isinstance(created, Created)
-    return created.job
-
-
 def replace_while_stalled(worker: LocalWorker, job: ExportJob) -> ExportJob:
     """Return a replacement that was approved just before the stalled `job` published its file, and stored that."""
-
-    def approve() -> None:
-        take_over(job)
-        replace(deny(job))
-
-    with armed("delivery.before_publish", in_turn(approve)):
-        worker.run(job)
+    publish_late(worker, job, meanwhile=lambda: replace(deny(job)))
     return ExportJob.objects.get(replaces_job_id=job.original_id, status=Status.QUEUED)
 
 
