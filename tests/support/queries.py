@@ -88,3 +88,7 @@ def find_hold(job: ExportJob) -> str | None:
     """Return the export policy's reason for putting `job` on hold, or None."""
     decision = evaluate_policy(job)
     return decision.reason if isinstance(decision, PolicyHold) else None
+
+
+def count_replacements() -> int:
+    return ExportJob.objects.exclude(replaces_job_id=None).count()

@@ -22,6 +22,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.faults.wire_proxy import Fault, WireProxy
+from tests.support.queries import count_replacements
 
 if TYPE_CHECKING:
     from django.contrib.auth.models import User
@@ -70,10 +71,6 @@ def assert_error(response: Any, status: int, code: str) -> dict[str, Any]:
     body: dict[str, Any] = response.json()
     assert body["code"] == code
     return body
-
-
-def count_replacements() -> int:
-    return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
 def test_replacement_is_attributed_to_the_issuer_of_the_token(api_client: ApiTestClient, failed: ExportJob) -> None:

@@ -12,18 +12,22 @@ from exports.admin.base.stale_forms import STALE_FORM
 from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import Acknowledged, Binding
 from exports.models import ExportJob, Tenant
+from exports.queries.mailings import MAX_REPEATS
 from exports.states import Status
 from reconciliation.remote_file_checks import check_remote_files
 from tests.support import decisions, transitions
 from tests.support.console.banners import fetch_banner, read_banner
 from tests.support.console.pages import REPLACEMENT_ANSWERS, fields_of, sign_in_as, text_of
 from tests.support.constants import ALIASES
+from tests.support.factories import ExportFactory
 from tests.support.faults.originals import arrive_unseen, deny, die_at, get_lost, publish_late, replace
-from tests.support.queries import reload
+from tests.support.queries import count_replacements, reload
 from tests.support.recovery import recover
 from tests.support.roles import RoleClient
+from tests.support.s3.gateway import FAULTS
+from tests.support.s3.partner import MakePartner
 from tests.support.sftp.flaky_server import FlakyFiles
-from tests.support.sftp.scripted import ScriptedServer, allow, hang_up, poll
+from tests.support.sftp.scripted import ScriptedServer, allow, fail, hang_up, poll
 from tests.support.situations import save_acknowledgment, save_cannot_tell, save_no, save_rejection, save_yes
 from tests.support.worker import LocalWorker
 
@@ -32,7 +36,6 @@ pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest
 ACCEPTANCE = "Their server accepted c1.csv."
 SIGHTING = "We saw a file named c1.csv in their folder."
 DENIAL = "Print shop says that it never arrived (“mail of 2 May”, recorded by rosa)."
-CONTROL_FILE: dict[str, Any] = {"control_files": [{"suffix": ".fin"}], "immediate_pickup": True}
 
 
 @pytest.fixture(autouse=True)
@@ -62,10 +65,6 @@ def submit(user: RoleClient, job: ExportJob, form: Any, **values: str) -> Any:
     return user.post(export_url(job.id, "replace"), fields_of(form) | REPLACEMENT_ANSWERS | values, follow=True)
 
 
-def count_replacements() -> int:
-    return ExportJob.objects.exclude(replaces_job_id=None).count()
-
-
 def correct_to_not_delivered(job: ExportJob) -> ExportJob:
     decisions.correct(save_no(reload(job)), Status.FAILED)
     return reload(job)
@@ -79,7 +78,7 @@ def test_late_acceptance_is_on_the_exports_page_and_on_the_form(
 ) -> None:
     job = publish_late(local_worker, server.add_export())
 
-    assert f"Our system was interrupted while sending. {ACCEPTANCE} We will not" in fetch_banner(approver, job)
+    assert f"interrupted while sending. From our own records: {ACCEPTANCE}" in fetch_banner(approver, job)
     assert read_our_records(open_form(approver, job)) == ACCEPTANCE
 
 
@@ -103,6 +102,16 @@ def test_form_shows_the_sighting_that_had_proved_the_delivery(
     die_at("delivery.after_publish", local_worker, job)
     transitions.expire_lease(job)
     assert recover().completed == 1
+
+    assert read_our_records(open_form(approver, correct_to_not_delivered(job))) == SIGHTING
+
+
+def test_form_shows_a_sighting_although_the_server_reported_an_error(
+    server: ScriptedServer, local_worker: LocalWorker, approver: RoleClient
+) -> None:
+    server.after["rename"] = [fail]
+    job = server.add_export()
+    local_worker.run(job)
 
     assert read_our_records(open_form(approver, correct_to_not_delivered(job))) == SIGHTING
 
@@ -165,7 +174,7 @@ def test_form_shows_a_missing_control_file_and_then_its_repair(
     server: ScriptedServer, local_worker: LocalWorker, approver: RoleClient
 ) -> None:
     server.before["rename"] = [allow, hang_up]
-    job = server.add_export(**CONTROL_FILE)
+    job = server.add_export(control_files=[{"suffix": ".fin"}], immediate_pickup=True)
     local_worker.run(job)
     caveat = "Their server accepted the file, but did not confirm its control file."
     assert read_our_records(open_form(approver, job)) == caveat
@@ -173,6 +182,15 @@ def test_form_shows_a_missing_control_file_and_then_its_repair(
     poll(save_yes(reload(job), lacks_control_files=True))
 
     assert read_our_records(open_form(approver, job)) == f"{caveat} Their server accepted c1.csv.fin. {SIGHTING}"
+
+
+@pytest.mark.parametrize("s3_server", ["moto"], indirect=True)
+def test_lost_control_file_in_a_bucket_casts_no_doubt_on_the_data_file(make_bucket_partner: MakePartner) -> None:
+    bucket = make_bucket_partner(has_gateway=True, file_name="c{n}.csv", control_files=[{"suffix": ".fin"}])
+    bucket.gateway.inject("complete", FAULTS["lost_request"], 2)
+    job = bucket.run()
+
+    assert read_our_records(open_form(sign_in_as(APPROVERS, job.tenant), job)) == ACCEPTANCE
 
 
 def test_partners_words_are_escaped_and_shown_once(
@@ -216,6 +234,7 @@ def test_acceptance_while_the_form_is_open_refuses_it(
     refusal = submit(approver, job, forms[0])
 
     assert count_replacements() == 0
+    assert STALE_FORM in text_of(refusal)
     assert ACCEPTANCE in read_banner(refusal)
 
 
@@ -249,9 +268,10 @@ def test_rejection_of_a_part_refuses_the_form_and_is_shown(
     assert "The file may be incomplete" in read_banner(form)
     save_rejection(reload(job))
 
-    submit(approver, job, form)
+    refusal = submit(approver, job, form)
 
     assert count_replacements() == 0
+    assert STALE_FORM in text_of(refusal)
     assert "Print shop rejected the file" in read_our_records(open_form(approver, job))
 
 
@@ -283,11 +303,26 @@ def test_yes_refuses_a_form_on_which_an_earlier_dispute_was_accepted(
     refusal = submit(approver, job, form, send_again="on")
 
     assert count_replacements() == 0
+    assert STALE_FORM in text_of(refusal)
     assert "Print shop says that it arrived" in read_banner(refusal)
 
 
+def test_yes_refuses_the_form_if_later_exports_crowd_the_dispute_out_of_the_warning(
+    server: ScriptedServer, local_worker: LocalWorker, approver: RoleClient
+) -> None:
+    job = deny(arrive_unseen(local_worker, server.add_export()))
+    ExportFactory.create_batch(MAX_REPEATS, destination=job.destination)
+    form = open_form(approver, job)
+    save_yes(job)
+
+    refusal = submit(approver, job, form, send_again="on")
+
+    assert count_replacements() == 0
+    assert STALE_FORM in text_of(refusal)
+
+
 @pytest.mark.parametrize("store_answer", [save_no, deny, save_cannot_tell])
-def test_answer_that_is_no_yes_does_not_refuse_the_form(
+def test_answer_other_than_yes_does_not_refuse_the_form(
     server: ScriptedServer, local_worker: LocalWorker, approver: RoleClient, store_answer: Callable[[ExportJob], object]
 ) -> None:
     job = publish_late(local_worker, server.add_export())
