@@ -39,6 +39,11 @@ def is_near(one: Record, other: Record) -> bool:
     return has_other_given_name + has_other_flat + sum(a != b for a, b in zip(mine, theirs, strict=True)) <= 1
 
 
+def may_pass_for_a_stranger(old: Record, new: Record) -> bool:
+    """Return whether an update changes a record's name, and keeps no address, email address or phone number."""
+    return bool(old.name and new.name) and old.name != new.name and old.details.isdisjoint(new.details)
+
+
 def live_apart(one: Record, other: Record) -> bool:
     """Return whether two records name different house numbers or different flats, which a list takes literally."""
     if not (one.postal and other.postal):

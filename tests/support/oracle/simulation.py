@@ -181,7 +181,8 @@ class Company:
                 for copy in partner.find_remaining(request.person, request.settled):
                     # An erasure may have deleted the identifiers while the export was recorded as failed.
                     is_lost = copy.export.is_corrected and copy.record.id in self.store.erased_ids
-                    assert is_lost, f"I14: no notice made the partner delete {copy} of {copy.export}"
+                    is_excused = is_lost or self.store.has_changed_beyond_recognition(copy.record)
+                    assert is_excused, f"I14: no notice made the partner delete {copy} of {copy.export}"
 
     def _let_partners_act(self) -> None:
         self._excuse_erased_contacts()
