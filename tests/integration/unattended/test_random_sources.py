@@ -202,7 +202,8 @@ class History:
             self.story.append(f"  the user skips {problem.name}")
             self.office.skip(problem)
             self.in_broken_files.pop(get_file_name(problem), None)
-            if not self.has_dates:  # Its repair would now have an unknown time, and rightly need a confirmation.
+            # Its repair rightly needs a confirmation, unless its name orders it. A date does not order a day's parts.
+            if not self.has_dates or self.source.content != "full":
                 self.postponed.clear()
 
     def send(self) -> None:
