@@ -13,7 +13,7 @@ from config import startup
 from tests.support.database.cleanup import empty_tables
 from tests.support.scale import HAS_CHOSEN_SEED
 
-pytest.register_assert_rewrite("tests.support.random_nights")
+pytest.register_assert_rewrite("tests.support.browser.clerk", "tests.support.random_nights")
 pytest_plugins = [
     "tests.support.plugins.isolation",
     "tests.support.plugins.fixtures",

@@ -15,10 +15,14 @@ ALL_COMPONENTS = (
     "imports",
     "retention",
 )
+_TOMORROW = -24 * 3600
 
 
-def set_heartbeats(*names: str, seconds_ago: float = 0.0) -> None:
-    """Record a heartbeat for each named process or queue, or a run of retention, dated `seconds_ago`."""
+def set_heartbeats(*names: str, seconds_ago: float = _TOMORROW) -> None:
+    """Record a heartbeat for each named process or queue, or a run of retention, dated `seconds_ago`.
+
+    Nothing renews these heartbeats. By default they are dated ahead, so that they do not expire during a slow test.
+    """
     for name in names:
         if name == "retention":
             BackgroundJob.objects.filter(name=name).delete()

@@ -159,7 +159,7 @@ def short_intervals(settings: Any) -> None:
 
 @pytest.fixture
 def healthy_processes() -> None:
-    """Record a current heartbeat for every kind of background process."""
+    """Make every kind of background process look alive for the whole test."""
     set_heartbeats(*MAX_AGE_SECONDS, "retention")
 
 
