@@ -224,6 +224,19 @@ def test_row_shows_our_records_beside_the_partners_no(approver: RoleClient, appr
     assert text.count(rejection) == 1
 
 
+def test_tick_covers_no_row_that_is_hidden(
+    approver: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.admin.exports.bulk_replace.PAGE_SIZE", 1)
+    older = save_no(corrected_against_proof(approved_destination))
+
+    text = text_of(approver.get(plan(approver, older, create_denied(approved_destination))))
+
+    assert "says that these 2 never arrived" in text
+    assert f"From our own records: Their server accepted contacts-{older.delivery_key[:8]}….csv." in text
+    assert "Only the newest" not in text
+
+
 def test_rejection_while_the_form_is_open_refuses_it_once(
     approver: RoleClient, approved_destination: Destination
 ) -> None:
