@@ -148,7 +148,7 @@ class ReplacementProposal(BaseModel):
 
 
 def summarize_records(same_key: Iterable[History], *, is_rewound: bool) -> str:
-    """Return a text that changes with any news that could speak against replacing an export.
+    """Return a text that changes with an export's status, answers, cancellations, dispute or dismissal, or a rewind.
 
     Routine records, such as the removal of a temporary file, do not change it.
 
