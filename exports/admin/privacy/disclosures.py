@@ -37,7 +37,7 @@ def _get_badge(disclosure: Disclosure) -> tuple[str, str]:
     if disclosure.failed_but_arrived:
         return "May have the file", "amber"
     if disclosure.is_left_behind:
-        return "Incomplete upload left behind", "amber"
+        return "May have all or part of the file", "amber"
     return BADGES[disclosure.export.status]
 
 
