@@ -237,6 +237,7 @@ def test_correction_against_proof_takes_a_tick_and_the_partner_still_gets_notice
     assert reload(job).status == Status.COMPLETED
     assert "the record is right, and the file needs to be sent again" in text_of(refused)
     assert "We mark it as not delivered, which cannot be undone." in text_of(refused)
+    assert "they got none of this file, or only a part" in text_of(refused), "half a file needs this tick too"
     assert Screen(url, refused).main_button.label == "Save the answer"
     staff.post(url, fields_of(refused) | decision | {"against_proof": "on"})
     assert reload(job).status == Status.FAILED
