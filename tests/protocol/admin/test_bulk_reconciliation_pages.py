@@ -1,6 +1,9 @@
 """Tests for bulk reconciliation, in which each file has its own answer, by a tick or by its pasted name."""
 
+from typing import Any
+
 import pytest
+from django.db import connections
 
 from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
@@ -9,6 +12,7 @@ from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import Document
 from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent
 from exports.states import EventKind, Status
+from reconciliation.proposals import PartnerReply
 from tests.support import decisions, transitions
 from tests.support.console.banners import read_banner
 from tests.support.console.bulk_reconciliation import (
@@ -154,6 +158,25 @@ def test_ticks_decide_their_own_rows_and_both_pages_name_who_replaces(
     assert f"Next, {approver.username} decides whether to send it again. Go on only if they checked their log" in shown
     assert [reload(job).status for job in jobs] == [Status.COMPLETED, Status.FAILED, Status.OUTCOME_UNKNOWN]
     assert f"Nothing is sent again by itself. Ask {approver.username} to replace this one" in result
+
+
+def test_proposals_are_built_outside_any_transaction(
+    staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Thousands of them can take longer than the database lets a transaction idle."""
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    propose = PartnerReply.propose
+    in_transaction = set()
+
+    def watch(*arguments: Any) -> Any:
+        in_transaction.add(any(connection.in_atomic_block for connection in connections.all()))
+        return propose(*arguments)
+
+    monkeypatch.setattr(PartnerReply, "propose", watch)
+
+    preview(staff, open_form(staff, job), **tick("missing", job))
+
+    assert in_transaction == {False}
 
 
 def test_silence_about_a_file_decides_and_saves_nothing(staff: RoleClient, approved_destination: Destination) -> None:
