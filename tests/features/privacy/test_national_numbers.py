@@ -102,6 +102,29 @@ def test_mapping_page_names_an_inherited_country_if_numbers_need_it(
     assert ("They will get the country “United Kingdom”" in text_of(page)) is is_named
 
 
+def test_preview_names_the_country_of_a_column_that_is_mapped_by_hand(manager: RoleClient) -> None:
+    upload_british_file(manager)
+    url = upload_text(manager, "id,Contact number\n2,(207) 946-0958\n")
+    submit_form(manager, f"{url}mapping/", column_1="phone")
+    run_imports()
+
+    assert "get the country “United Kingdom”" in text_of(manager.get(url))
+
+
+@pytest.mark.parametrize(("number", "is_named"), [("(207) 946-0958", True), ("+1 207 946 0958", False)])
+def test_preview_of_a_repeated_upload_names_the_country_if_numbers_need_it(
+    manager: RoleClient, number: str, *, is_named: bool
+) -> None:
+    upload_british_file(manager)
+    url = upload_text(manager, f"id,Phone\n2,{number}\n")
+    run_imports()
+
+    preview = text_of(manager.get(url))
+
+    assert "Confirm import" in preview
+    assert ("get the country “United Kingdom”" in preview) is is_named
+
+
 def test_mapping_page_names_the_country_of_the_upload_that_a_file_repeats(manager: RoleClient) -> None:
     upload_british_file(manager)
     other_feed = upload_text(manager, "id,Phone\n2,(207) 946-0958\n", name="us.csv")
