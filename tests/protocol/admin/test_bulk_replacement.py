@@ -22,6 +22,7 @@ from tests.support.factories import DestinationFactory, ExportFactory, HoldFacto
 from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
 from tests.support.situations import corrected_against_proof, save_no, save_rejection
+from tests.support.valid_histories import correct
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -222,6 +223,20 @@ def test_row_shows_our_records_beside_the_partners_no(approver: RoleClient, appr
     rejection = f"{approved_destination.name} rejected the file: “Bad header”."
     assert f"recorded by rosa). From our own records: {acceptance} {rejection}" in text
     assert text.count(rejection) == 1
+
+
+def test_rows_with_our_records_come_first_and_are_counted(
+    approver: RoleClient, approved_destination: Destination
+) -> None:
+    delivered = ExportFactory.create_batch(2, destination=approved_destination, own_contact=True, completed=True)
+    accepted = [save_no(correct(job, Status.FAILED)) for job in delivered]
+    newest = create_denied(approved_destination)
+
+    page = approver.get(plan(approver, *accepted, newest))
+
+    assert max([*accepted, newest], key=lambda job: page.text.index(export_url(job.id))) == newest
+    assert "read our own records in the first 2 rows" in text_of(page)
+    assert "our own records" not in text_of(approver.get(plan(approver, newest)))
 
 
 def test_tick_covers_no_row_that_is_hidden(

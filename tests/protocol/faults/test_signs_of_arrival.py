@@ -10,7 +10,7 @@ import pytest
 from exports.access import APPROVERS
 from exports.admin.base.stale_forms import STALE_FORM
 from exports.admin.exports.urls import export_url
-from exports.delivery.evidence import Acknowledged, Binding
+from exports.delivery.evidence import Acknowledged, Binding, Found, LaterCheck, StatResult
 from exports.models import ExportJob, Tenant
 from exports.queries.mailings import MAX_REPEATS
 from exports.states import Status
@@ -93,6 +93,16 @@ def test_form_sets_an_acceptance_against_the_partners_no_and_draws_no_conclusion
 
     risk = "If so, they would get these people twice."
     assert read_explanation(form) == f"{risk} {DENIAL} From our own records: {ACCEPTANCE}"
+    assert "| Compare their answer with our own records above." in read_banner(form)
+
+
+def test_control_file_is_no_sighting(server: ScriptedServer, local_worker: LocalWorker, approver: RoleClient) -> None:
+    job = get_lost(local_worker, server.add_export(control_files=[{"suffix": ".fin"}]))
+    same_size = StatResult(found=Found.PRESENT, size=job.expected_file_bytes)
+    files = {"c1.csv": StatResult(found=Found.ABSENT), "c1.csv.fin": same_size}
+    transitions.append_evidence(job, LaterCheck(files=files))
+
+    assert "our own records" not in read_banner(open_form(approver, deny(job)))
 
 
 def test_form_shows_the_sighting_that_had_proved_the_delivery(
@@ -256,6 +266,18 @@ def test_other_news_of_the_file_refuses_the_form(
 
     assert STALE_FORM in text_of(submit(approver, job, form))
     assert count_replacements() == 0
+
+
+def test_news_of_a_replacements_file_refuses_the_form(
+    server: ScriptedServer, local_worker: LocalWorker, approver: RoleClient
+) -> None:
+    job = deny(get_lost(local_worker, server.add_export()))
+    replacement = deny(arrive_unseen(local_worker, replace(job)))
+    form = open_form(approver, job)
+    save_rejection(replacement)
+
+    assert STALE_FORM in text_of(submit(approver, job, form))
+    assert count_replacements() == 1
 
 
 def test_rejection_of_a_part_refuses_the_form_and_is_shown(
