@@ -22,6 +22,7 @@ def set_heartbeats(*names: str, seconds_ago: float = _TOMORROW) -> None:
     """Record a heartbeat for each named process or queue, or a run of retention, dated `seconds_ago`.
 
     Nothing renews these heartbeats. By default they are dated ahead, so that they do not expire during a slow test.
+    Their age is then negative, and passes any upper bound. So a test of an age or a threshold must give `seconds_ago`.
     """
     for name in names:
         if name == "retention":

@@ -72,6 +72,7 @@ def test_alert_fires_if_a_heartbeat_is_stale(row: str, scrape: Scrape, tmp_path:
 def test_idle_worker_alert_is_suppressed_while_celery_beat_is_down(scrape: Scrape, tmp_path: Path) -> None:
     idle = "# TYPE exports_last_task_timestamp_seconds gauge\n"
     idle += 'exports_last_task_timestamp_seconds{queue="exports",instance="127.0.0.1:9101"} 0\n'
+    set_heartbeats("beat", seconds_ago=7)
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsWorkerIdle"})
     set_heartbeats("beat", seconds_ago=200)
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsComponentDown"})

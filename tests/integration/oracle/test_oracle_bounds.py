@@ -1,6 +1,7 @@
 """The match keys stay within the oracle's bounds, for far more spellings than its histories can try."""
 
 from collections import defaultdict
+from dataclasses import replace
 from itertools import permutations
 from random import Random
 from typing import NamedTuple
@@ -12,7 +13,7 @@ from exports.contacts.matching.identifiers import Details, Hasher, Identifiers
 from exports.contacts.matching.links import make_record
 from exports.contacts.matching.rules import find_common_kinds
 from tests.support.oracle.crm import Crm, Habits, Home, Record
-from tests.support.oracle.likeness import is_near, looks_alike
+from tests.support.oracle.likeness import has_changed_beyond_recognition, is_near, looks_alike
 from tests.support.oracle.spelling import ADDRESS_KEYS, LOCALES, NAME_KEYS
 from tests.support.scale import SEED
 
@@ -24,6 +25,17 @@ class Sample(NamedTuple):
     record: Record
     details: Details
     hashes: Identifiers
+
+
+def make_habits(country: str) -> Habits:
+    return Habits(
+        nameless_share=0,
+        has_placeholders=False,
+        has_invisible_characters=False,
+        country=country,
+        notation_share=0.6,
+        slip_share=0.3,
+    )
 
 
 def write_samples(crm: Crm, original: Record) -> list[Sample]:
@@ -53,19 +65,22 @@ def check_pair(one: Sample, other: Sample) -> None:
 @pytest.mark.parametrize("country", LOCALES)
 def test_keys_find_every_near_record_and_no_stranger(country: str) -> None:
     rng = Random(SEED)  # noqa: S311 - reproducible test data
-    habits = Habits(
-        nameless_share=0,
-        has_placeholders=False,
-        has_invisible_characters=False,
-        country=country,
-        notation_share=0.6,
-        slip_share=0.3,
-    )
     for _ in range(4):
-        crm = Crm(rng, habits)
+        crm = Crm(rng, make_habits(country))
         homes: dict[Home, list[Sample]] = defaultdict(list)
         for record in crm.records.values():
             homes[record.person.home] += write_samples(crm, record)
         for samples in homes.values():
             for one, other in permutations(samples, 2):
                 check_pair(one, other)
+
+
+def test_missing_notice_is_excused_by_the_persons_own_change_but_not_by_a_reused_id() -> None:
+    crm = Crm(Random(SEED), make_habits("GB"))  # noqa: S311 - reproducible test data
+    record = next(iter(crm.records.values()))
+    stranger = crm.reuse_id(record)[record.id]
+    assert stranger
+    same_person = replace(stranger, person=record.person)
+
+    assert has_changed_beyond_recognition(record, [record, same_person])
+    assert not has_changed_beyond_recognition(record, [record, stranger])

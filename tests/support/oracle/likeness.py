@@ -4,6 +4,9 @@ The oracle knows each part of a name and address as it was written and as it was
 two bounds, and between them the application may do as it likes.
 """
 
+from collections.abc import Sequence
+from itertools import pairwise
+
 from tests.support.oracle.crm import Record
 from tests.support.oracle.spelling import NICKNAMES, Name, remove_accents
 
@@ -39,7 +42,15 @@ def is_near(one: Record, other: Record) -> bool:
     return has_other_given_name + has_other_flat + sum(a != b for a, b in zip(mine, theirs, strict=True)) <= 1
 
 
-def may_pass_for_a_stranger(old: Record, new: Record) -> bool:
+def has_changed_beyond_recognition(record: Record, history: Sequence[Record]) -> bool:
+    """Return whether the files with this version may get no notice, which is a limit in docs/matching.md."""
+    since = history[history.index(record) :]
+    # An ID that passes to a stranger excuses nothing: a request still covers the files from before that.
+    versions = [each for each in since if each.id == record.id and each.person is record.person]
+    return any(_may_pass_for_a_stranger(old, new) for old, new in pairwise(versions))
+
+
+def _may_pass_for_a_stranger(old: Record, new: Record) -> bool:
     """Return whether an update changes a record's name, and keeps no address, email address or phone number."""
     return bool(old.name and new.name) and old.name != new.name and old.details.isdisjoint(new.details)
 

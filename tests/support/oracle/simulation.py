@@ -16,6 +16,7 @@ from uuid import UUID
 from tests.support.audit import find_violations
 from tests.support.oracle.crm import Crm, Habits, Person, Record
 from tests.support.oracle.driver import Driver, Hooks, Outcome, Result, Servers
+from tests.support.oracle.likeness import has_changed_beyond_recognition
 from tests.support.oracle.lists import List, Lists, list_entries, write_file
 from tests.support.oracle.partner import Copy, Export, Partner, check_full_file, parse
 from tests.support.oracle.requests import Request
@@ -181,7 +182,7 @@ class Company:
                 for copy in partner.find_remaining(request.person, request.settled):
                     # An erasure may have deleted the identifiers while the export was recorded as failed.
                     is_lost = copy.export.is_corrected and copy.record.id in self.store.erased_ids
-                    is_excused = is_lost or self.store.has_changed_beyond_recognition(copy.record)
+                    is_excused = is_lost or has_changed_beyond_recognition(copy.record, self.store.history)
                     assert is_excused, f"I14: no notice made the partner delete {copy} of {copy.export}"
 
     def _let_partners_act(self) -> None:
