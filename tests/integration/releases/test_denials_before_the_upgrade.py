@@ -1,0 +1,56 @@
+"""What a release up to 2.9.2 may have got wrong about a file that we saw, and that the partner has denied."""
+
+import re
+from typing import Any
+from unittest.mock import patch
+
+import pytest
+from django.db import connections
+
+from exports.models import Destination, ExportJob
+from tests.support import decisions
+from tests.support.constants import ALIASES
+from tests.support.docs.pages import DOCS
+from tests.support.factories import ContactFactory, ExportedContactsFactory
+from tests.support.privacy import process_requests, suppress
+from tests.support.situations import mark_as_not_delivered, save_blocked_access, save_no, unknown_after_we_saw_it
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+SIZES = pytest.mark.parametrize(("size", "is_listed"), [(None, True), (0, False)], ids=["whole", "empty"])
+
+
+def run_query(index: int) -> list[tuple[Any, ...]]:
+    release_notes = (DOCS / "upgrade-notes.md").read_text().partition("## 2.9.3")[2]
+    with connections["auditor"].cursor() as cursor:
+        cursor.execute(re.findall(r"```sql\n(.*?)```", release_notes, re.DOTALL)[index])
+        return list(cursor.fetchall())
+
+
+@SIZES
+def test_upgrade_notes_query_lists_the_replacements_on_the_old_proof(
+    approved_destination: Destination, size: int | None, *, is_listed: bool
+) -> None:
+    job = mark_as_not_delivered(save_blocked_access(save_no(unknown_after_we_saw_it(approved_destination, size))))
+    with patch("exports.delivery.proof_rules.saw_our_bytes", return_value=False):
+        decisions.request_replacement(job, is_approver=False, answers=None)
+    replacement = ExportJob.objects.get(replaces_job_id=job.id)
+
+    assert run_query(0) == ([(replacement.id, "Queued", job.expected_file_name)] if is_listed else [])
+
+
+@SIZES
+def test_upgrade_notes_query_lists_the_requests_without_a_notice(
+    approved_destination: Destination, size: int | None, *, is_listed: bool
+) -> None:
+    tenant = approved_destination.tenant
+    sent, unsent = ContactFactory.create_batch(2, tenant=tenant)
+    job = mark_as_not_delivered(unknown_after_we_saw_it(approved_destination, size))
+    ExportedContactsFactory.create(job=job, contact_id=sent.id)
+    request = suppress(tenant, external_id=sent.external_id)
+    suppress(tenant, external_id=unsent.external_id)
+    # Earlier releases found no disclosure, and so had nothing to wait for.
+    with patch("exports.privacy.processing.find_uncovered_disclosures", return_value=[]):
+        process_requests()
+
+    assert run_query(1) == ([(request.id, approved_destination.name, job.expected_file_name)] if is_listed else [])
