@@ -234,7 +234,8 @@ def test_rows_with_our_records_come_first_and_are_counted(
 
     page = approver.get(plan(approver, *accepted, newest))
 
-    assert max([*accepted, newest], key=lambda job: page.text.index(export_url(job.id))) == newest
+    above_newest, _, _ = page.text.partition(export_url(newest.id))
+    assert all(export_url(job.id) in above_newest for job in accepted)
     assert "read our own records in the first 2 rows" in text_of(page)
     assert "our own records" not in text_of(approver.get(plan(approver, newest)))
 
