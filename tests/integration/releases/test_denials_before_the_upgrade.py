@@ -1,6 +1,5 @@
 """What a release up to 2.9.2 may have got wrong about a file that we saw, and that the partner has denied."""
 
-import re
 from typing import Any
 from unittest.mock import patch
 
@@ -11,7 +10,7 @@ from exports.delivery.evidence import Found, StatResult
 from exports.models import Destination, ExportJob
 from tests.support import decisions
 from tests.support.constants import ALIASES
-from tests.support.docs.pages import DOCS
+from tests.support.docs.pages import find_upgrade_queries
 from tests.support.factories import ContactFactory, ExportedContactsFactory, ExportFactory
 from tests.support.privacy import process_requests, suppress
 from tests.support.situations import mark_as_not_delivered, save_blocked_access, save_no, unknown_after_we_saw_it
@@ -24,9 +23,8 @@ SIZES = pytest.mark.parametrize(("size", "is_listed"), [(None, True), (0, False)
 
 
 def run_query(index: int) -> list[tuple[Any, ...]]:
-    release_notes = (DOCS / "upgrade-notes.md").read_text().partition("## 2.9.3")[2]
     with connections["auditor"].cursor() as cursor:
-        cursor.execute(re.findall(r"```sql\n(.*?)```", release_notes, re.DOTALL)[index])
+        cursor.execute(find_upgrade_queries("2.9.3")[index])
         return list(cursor.fetchall())
 
 

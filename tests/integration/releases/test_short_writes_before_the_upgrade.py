@@ -1,7 +1,5 @@
 """The exports that a release up to 2.9.0 may have recorded as delivered, although only a part had arrived."""
 
-import re
-
 import pytest
 from django.db import connection
 
@@ -9,7 +7,7 @@ from exports.delivery.evidence import Found, LaterCheck, StatResult
 from exports.models import Destination
 from exports.states import Status
 from tests.support.constants import ALIASES
-from tests.support.docs.pages import DOCS
+from tests.support.docs.pages import find_upgrade_queries
 from tests.support.factories import ExportFactory
 from tests.support.transitions import about_to_publish, finish, published
 
@@ -36,8 +34,7 @@ def test_upgrade_notes_query_lists_the_direct_writes_that_were_only_seen_too_sho
     intent = about_to_publish(job).model_copy(update={"directly": directly})
     later_check = LaterCheck(files={str(job.expected_file_name): later})
     finish(job, Status.COMPLETED, evidence=[intent, published(job, after=first), later_check])
-    release_notes = (DOCS / "upgrade-notes.md").read_text().partition("## 2.9.1")[2]
-    query = re.findall(r"```sql\n(.*?)```", release_notes, re.DOTALL)[0]
+    query = find_upgrade_queries("2.9.1")[0]
 
     with connection.cursor() as cursor:
         cursor.execute(query)

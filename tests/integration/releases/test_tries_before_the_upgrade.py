@@ -1,7 +1,6 @@
 """The exports that a release up to 2.5 may have sent twice, or misjudged."""
 
 import json
-import re
 from uuid import uuid4
 
 import pytest
@@ -21,7 +20,7 @@ from exports.delivery.evidence import (
 from exports.models import Destination
 from tests.support.console.pages import text_of
 from tests.support.constants import ALIASES
-from tests.support.docs.pages import DOCS
+from tests.support.docs.pages import find_upgrade_queries
 from tests.support.factories import ExportFactory
 from tests.support.recovery import recover
 from tests.support.roles import RoleClient
@@ -62,8 +61,7 @@ def test_query_in_the_upgrade_notes_lists_the_exports_that_may_have_been_tried_a
         "unreadable": "not JSON",
     }
     append_evidence(job, *(records[name] for name in history.split()))
-    release_notes = (DOCS / "upgrade-notes.md").read_text().partition("## 2.6.0")[2]
-    query = re.findall(r"```sql\n(.*?)```", release_notes, re.DOTALL)[0]
+    query = find_upgrade_queries("2.6.0")[0]
 
     with connection.cursor() as cursor:
         cursor.execute(query)

@@ -1,6 +1,5 @@
 """The partner's no and blocked access prove nothing about a file that their server accepted, or that we saw (I8)."""
 
-import os
 from collections.abc import Callable
 
 import pytest
@@ -14,7 +13,6 @@ from tests.support.console.pages import REPLACEMENT_ANSWERS, fields_of, sign_in_
 from tests.support.constants import ALIASES
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
-from tests.support.sftp.flaky_server import FlakyFiles
 from tests.support.sftp.scripted import ScriptedServer, allow, hang_up
 from tests.support.worker import LocalWorker
 
@@ -44,10 +42,7 @@ def lose_the_control_file(server: ScriptedServer) -> ExportJob:
 
 
 def shorten_the_file(server: ScriptedServer) -> ExportJob:
-    async def shorten(_files: FlakyFiles) -> None:
-        os.truncate(server.root / "c1.csv", 5)
-
-    server.after["rename"] = [shorten]
+    server.after["rename"] = [server.shorten_first_file]
     return server.add_export()
 
 

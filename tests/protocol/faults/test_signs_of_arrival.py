@@ -1,6 +1,5 @@
 """Whoever approves a replacement is shown what our records say of each earlier file, and any news of it (I8)."""
 
-import os
 from collections.abc import Callable
 from functools import partial
 from typing import Any
@@ -26,7 +25,6 @@ from tests.support.recovery import recover
 from tests.support.roles import RoleClient
 from tests.support.s3.gateway import FAULTS
 from tests.support.s3.partner import MakePartner
-from tests.support.sftp.flaky_server import FlakyFiles
 from tests.support.sftp.scripted import ScriptedServer, allow, fail, hang_up, poll
 from tests.support.situations import save_acknowledgment, save_cannot_tell, save_no, save_rejection, save_yes
 from tests.support.worker import LocalWorker
@@ -168,10 +166,7 @@ def test_form_of_a_disputed_failure_shows_each_record_once(
 def test_acceptance_of_a_damaged_file_keeps_its_caveat(
     server: ScriptedServer, local_worker: LocalWorker, approver: RoleClient
 ) -> None:
-    async def shorten(_files: FlakyFiles) -> None:
-        os.truncate(server.root / "c1.csv", 5)
-
-    server.after["rename"] = [shorten]
+    server.after["rename"] = [server.shorten_first_file]
     job = server.add_export()
     local_worker.run(job)
 

@@ -1,5 +1,6 @@
 """A real SFTP server at which a test decides the fate of each request, and the steps around a delivery to it."""
 
+import os
 from collections import defaultdict
 from collections.abc import Awaitable, Callable
 from typing import Any
@@ -71,6 +72,10 @@ class ScriptedServer:
         path = self.root / name
         path.parent.mkdir(exist_ok=True)
         path.write_bytes(content)
+
+    async def shorten_first_file(self, _files: FlakyFiles) -> None:
+        """Keep only the first five bytes of the first export's file. Use it as a hook."""
+        os.truncate(self.root / "c1.csv", 5)
 
     async def _before(self, request: str, files: FlakyFiles) -> None:
         self.requests.append(request)
