@@ -141,7 +141,7 @@ def test_denial_after_a_crash_decides_without_a_reason_only_once_access_is_revok
         submit_form(staff, get_url(job), **values)
         assert reload(job).status == status
     assert list(map(type, list_answers(job))) == [Document, PartnerStatement, AccessRevoked]
-    assert UNPROVED not in text_of(staff.get(get_url(job, "change")))
+    assert UNPROVED in text_of(staff.get(get_url(job, "change")))
 
 
 @pytest.mark.parametrize(

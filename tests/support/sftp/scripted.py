@@ -68,6 +68,15 @@ class ScriptedServer:
                     self.respond(response.format(name=path.name))
             path.unlink()
 
+    def collect_and_hang_up(self, response: str = "") -> Hook:
+        """Return a hook that calls `collect()`, and then loses the reply to the request."""
+
+        async def hook(files: FlakyFiles) -> None:
+            self.collect(response)
+            await hang_up(files)
+
+        return hook
+
     def respond(self, name: str, content: bytes = b"") -> None:
         path = self.root / name
         path.parent.mkdir(exist_ok=True)
