@@ -6,13 +6,14 @@ import time
 from collections import Counter
 from collections.abc import Callable
 from types import SimpleNamespace
+from unittest.mock import patch
 
 import pytest
 
 from exports.choices import HoldCause
 from exports.delivery.evidence import CleanedUp, Published
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
-from exports.models import ExportJob, Hold
+from exports.models import ExportJob, Hold, PrivacyNotice
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case, load_evidence
 from exports.queries.evidence_text import failure_detail
@@ -23,7 +24,8 @@ from exports.transports.s3 import channel
 from exports.worker.process import Drain
 from tests.support import decisions, transitions
 from tests.support.faults.child_processes import run_in_child
-from tests.support.privacy import suppress
+from tests.support.faults.originals import deny
+from tests.support.privacy import process_requests, suppress
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.s3.gateway import FAULTS, Call, GatewayResponse, make_error
@@ -327,6 +329,23 @@ def test_refusal_to_publish_pauses_the_partner(make_bucket_partner: MakePartner)
     assert (first.status, second.status) == (Status.OUTCOME_UNKNOWN, Status.QUEUED)
     assert Hold.objects.get(ended_at=None).cause == HoldCause.PAUSED
     assert "AccessDenied" in failure_detail(first)
+
+
+def test_partner_is_told_about_a_person_in_an_object_that_it_rejected(make_bucket_partner: MakePartner) -> None:
+    partner = make_collector(make_bucket_partner, rejection_name="rejected/{name}", notices_to="privacy@example.org")
+    partner.gateway.inject("complete", FAULTS["lost_response"])
+    job = partner.run()
+    partner.put(f"rejected/{job.expected_file_name}", b"Bad row 7")
+    partner.poll()
+    deny(job)
+    with patch("exports.transports.s3.abandoned_uploads.has_ended", return_value=True):
+        partner.poll()
+    assert CleanedUp() in load_evidence(job)
+
+    suppress(job.tenant, external_id="ann")
+    process_requests()
+
+    assert [notice.export_ids for notice in PrivacyNotice.objects.all()] == [[job.id]]
 
 
 def test_control_file_follows_only_a_proved_file_and_can_be_sent_later(make_bucket_partner: MakePartner) -> None:
