@@ -1,10 +1,11 @@
 """An objection by phone misses a number without a country. The pages say so, but nothing waits because of it."""
 
 import pytest
+from django.core.management import CommandError
 from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
-from exports.models import Tenant
+from exports.models import ContactImport, Tenant
 from tests.support.console.pages import fields_of, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, preview_and_confirm, run_imports, upload_text
@@ -109,6 +110,16 @@ def test_preview_names_the_country_of_a_column_that_is_mapped_by_hand(manager: R
     run_imports()
 
     assert "get the country “United Kingdom”" in text_of(manager.get(url))
+
+
+def test_preview_gives_the_code_of_a_country_that_the_list_lacks(manager: RoleClient, tenant: Tenant) -> None:
+    import_text(tenant, NATIONAL)
+    with pytest.raises(CommandError, match="Confirm the import"):
+        import_text(tenant, "external_id,company,Phone\n2,Old,044 123 456\n", "--full", "--default-country=Kosovo")
+
+    preview = manager.get(f"/admin/imports/{ContactImport.objects.latest('created_at').id}/")
+
+    assert "get the country “XK”" in text_of(preview)
 
 
 @pytest.mark.parametrize(("number", "is_named"), [("(207) 946-0958", True), ("+1 207 946 0958", False)])
