@@ -76,7 +76,20 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 CHANGELOG = (PROJECT / "CHANGELOG.md").read_text()
 RELEASED = re.findall(r"^## (\S+) - \d{4}-\d\d-\d\d$", CHANGELOG, re.MULTILINE)
-WITHOUT_DUMP = {"2.2.1", "2.3.0", "2.4.0", "2.5.0", "2.6.1", "2.7.0", "2.8.0", "2.9.0", "2.9.1", "2.9.2", "2.9.3"}
+WITHOUT_DUMP = {
+    "2.2.1",
+    "2.3.0",
+    "2.4.0",
+    "2.5.0",
+    "2.6.1",
+    "2.7.0",
+    "2.8.0",
+    "2.9.0",
+    "2.9.1",
+    "2.9.2",
+    "2.9.3",
+    "2.9.4",
+}
 """These releases changed no migration and no stored format, so the dump before each one covers it."""
 DUMPED = [version for version in RELEASED if version not in WITHOUT_DUMP]
 
