@@ -1,4 +1,8 @@
-"""Tests of the oracle itself: each plants a fault, which the oracle must find within 1,000 steps."""
+"""Tests of the oracle itself: each plants a fault, which the oracle must find within `MAX_STEPS` steps.
+
+The seed decides which consequence of a fault the oracle meets first. So each fault lists the reports that it can
+rightly cause.
+"""
 
 from contextlib import AbstractContextManager
 from typing import Any
@@ -20,6 +24,12 @@ from tests.support.oracle.simulation import run_oracle
 from tests.support.scale import SEED
 
 pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, databases="__all__")]
+
+MAX_STEPS = 3_000
+"""A run ends at the first violation. The limit leaves room for an unlucky seed."""
+_WRONG_KEYS = "I11: the removal row|I12: the partner lacks|.*baseline_of_another_key"
+_WRONG_SELECTION = "I1[13]|I12: the selected key|I12: the partner lacks a resend"
+_NO_NOTICE = "I14: no notice made"
 
 
 def _learn_only_once(person: rules.Person, source: int, identifiers: set[rules.Identifier]) -> bool:
@@ -44,7 +54,7 @@ def _ignore_temporary_file(disclosure: Disclosure) -> bool:
 FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     "old keys are removed through a new key column": (
         patch("exports.files.baseline._has_same_key", lambda old, new: old.only_changes and new.only_changes),
-        "I11: the removal row|.*baseline_of_another_key",
+        _WRONG_KEYS,
     ),
     "a new key format keeps the baseline": (
         patch(
@@ -55,7 +65,7 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
                 and old.columns[old.key_index].field == new.columns[new.key_index].field
             ),
         ),
-        "I11: the removal row|.*baseline_of_another_key",
+        _WRONG_KEYS,
     ),
     "a new server gets only the changes": (
         patch(
@@ -70,23 +80,26 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     ),
     "a notice reveals a value that was sent hashed or formatted": (
         patch("exports.privacy.identifiers.compose_cell", lambda column, fields, _: original_sql(fields[column.field])),
-        "I11: a notice reveals",
+        f"I11: a notice reveals|{_NO_NOTICE}",
     ),
     "retention forgets contacts that a partner holds": (
         patch_function("exports_remove_expired", "x.ended_at < replaced.at", "true"),
-        "I14: (no record shows|.* had .*, not None)",
+        f"I14: (no record shows|.* had .*, not None)|{_NO_NOTICE}",
     ),
     "files contain every tenant's contacts": (
         patch.object(ContactQuery, "_is_live", lambda _: sql.SQL("contact.external_id IS NOT NULL")),
-        "I1[13]",
+        _WRONG_SELECTION,
     ),
-    "yes is read as no": (patch.dict(normalization._BOOLEANS, {"yes": "false"}), "I1[13]"),
+    "yes is read as no": (patch.dict(normalization._BOOLEANS, {"yes": "false"}), _WRONG_SELECTION),
     "a request forgets the addresses that a contact gains": (
         patch.object(rules.Person, "learn", _learn_only_once),
         "I1[45]",
     ),
-    "a near match is sent": (patch.object(rules.Person, "list_lookups", _look_up_only_exact_values), "I15"),
-    "a near match is linked": (patch.object(rules.Person, "_is_linked", _link_any_match), "I1[346]"),
+    "a near match is sent": (
+        patch.object(rules.Person, "list_lookups", _look_up_only_exact_values),
+        f"I15|{_NO_NOTICE}",
+    ),
+    "a near match is linked": (patch.object(rules.Person, "_is_linked", _link_any_match), "I1[346]|I15: the stranger"),
     "a placeholder links strangers": (patch("exports.contacts.matching.links.MIN_SHARING_NAMES", 100), "I1[356]"),
     "authorization ignores changed values": (
         patch_function("exports_contains_changed", "c.is_deletion = deleted", "c.is_deletion AND deleted"),
@@ -121,7 +134,6 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
 
 @pytest.mark.parametrize(("fault", "violation"), FAULTS.values(), ids=FAULTS)
 def test_oracle_finds_a_planted_fault(servers: Servers, fault: AbstractContextManager[Any], violation: str) -> None:
-    with fault, pytest.raises(AssertionError, match=f"^{violation}") as raised:
-        # The run ends at the first violation. The limit leaves room for an unlucky seed.
-        run_oracle(servers, steps=3_000, first_seed=SEED)
+    with fault, pytest.raises(AssertionError, match=f"^({violation})") as raised:
+        run_oracle(servers, steps=MAX_STEPS, first_seed=SEED)
     print(raised.value.__notes__[-1])  # noqa: T201 - with -s, shows how many steps were needed
