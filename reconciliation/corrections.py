@@ -113,5 +113,5 @@ def _is_refused_replacement(job: ExportJob) -> bool:
 
 
 def _may_have_published(case: Case) -> bool:
-    """Judge by the attempt's own records, because the partner's denial is what has turned out to be unreliable."""
+    """Judge by the attempt's own records, whatever the partner has said."""
     return evaluate_files(case).conclusion in {Conclusion.COMPLETED, Conclusion.OUTCOME_UNKNOWN}

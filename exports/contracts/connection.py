@@ -22,7 +22,7 @@ class ProofTerms:
     """What verdicts and other shared code need to know about a transport's terms. The defaults promise nothing."""
 
     proofs: frozenset[Proof] = frozenset()
-    """Which observations on the server prove an outcome. Our own records and the partner's word always do."""
+    """Which observations on the server prove an outcome. Our own records always can, and so can the partner's yes."""
     has_reusable_name: bool = False
     """Unrelated exports can publish under the same name, so files must arrive in order."""
     overwrites: bool = False

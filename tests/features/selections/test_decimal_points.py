@@ -35,8 +35,8 @@ def preview(partner: GermanPartner, field: str, comparison: str, text: str) -> s
     ("comparison", "text", "note"),
     [
         ("greater", "1.000", "“1.000” counts as 1, not as 1000"),
-        ("less", "1.000\N{NO-BREAK SPACE}€", "“1.000 €” counts as 1, not as 1000 €"),
-        ("is", "EUR 12.500", "“EUR 12.500” counts as 12.5, not as EUR 12500"),
+        ("less", "1.000\N{NO-BREAK SPACE}€", "“1.000 €” counts as 1, not as 1000"),
+        ("is", "EUR 12.500", "“EUR 12.500” counts as 12.5, not as 12500"),
         ("one_of", "500, 1.234, 2.000", "“1.234” counts as 1.234, not as 1234"),
     ],
 )
@@ -45,6 +45,13 @@ def test_one_note_says_what_the_value_counts_as(partner: GermanPartner, comparis
 
     assert f"Total given: {note}, {REASON}." in page
     assert page.count(REASON) == 1
+
+
+def test_point_in_a_currency_sign_marks_no_decimals(partner: GermanPartner) -> None:
+    ContactField.objects.filter(key="total").update(currency="CHF")
+
+    assert REASON not in preview(partner, "total", "greater", "Fr. 1,000")
+    assert "“Fr. 1.000” counts as 1, not as 1000," in preview(partner, "total", "greater", "Fr. 1.000")
 
 
 def test_value_that_is_clear_refused_or_no_number_gets_no_note(partner: GermanPartner) -> None:

@@ -98,7 +98,7 @@ def test_upgrade_notes_query_lists_the_requests_without_a_notice_of_a_seen_file(
         pytest.param([REJECTION, CleanedUp()], True, id="rejected"),
         pytest.param([CleanedUp()], False, id="no response"),
         pytest.param([REJECTION.model_copy(update={"binding": Binding.KEY}), CleanedUp()], False, id="another file's"),
-        pytest.param([REJECTION], False, id="direct write"),
+        pytest.param([REJECTION], False, id="no clean-up, as after a direct write"),
     ],
 )
 def test_upgrade_notes_query_lists_the_requests_without_a_notice_of_a_rejected_file(
@@ -118,8 +118,11 @@ def test_upgrade_notes_query_omits_a_request_whose_partner_has_a_notice(approved
     job = mark_as_not_delivered(unknown(approved_destination))
     append_evidence(job, REJECTION)
     append_evidence(job, CleanedUp())
-    object_to_file(job)
+    request = object_to_file(job)
 
     process_requests()
 
+    request.refresh_from_db()
+    assert request.planned_at
+    assert request.notices.get().export_ids == [job.id]
     assert run_query(REJECTED_FILES) == []

@@ -23,6 +23,7 @@ from tests.support.factories import (
 )
 from tests.support.faults.wire_proxy import Fault, WireProxy
 from tests.support.queries import count_replacements
+from tests.support.situations import denied, save_blocked_access
 
 if TYPE_CHECKING:
     from django.contrib.auth.models import User
@@ -251,3 +252,13 @@ def test_replacement_requires_a_risk_questionnaire_if_the_original_may_have_arri
     assert "The records prove that nothing was delivered." in proven.json()["replacement_reason"]
     assert "This field is required." in assert_error(unproven, 400, "Invalid")["fields"]["answers"]
     assert count_replacements() == 1
+
+
+def test_denial_with_blocked_access_does_not_spare_the_answers(
+    api_client: ApiTestClient, approved_destination: Destination
+) -> None:
+    job = save_blocked_access(denied(approved_destination))
+
+    response = api_client.post({"reason": "They never got it."}, f"{job.id}/replacements/")
+
+    assert "This field is required." in assert_error(response, 400, "Invalid")["fields"]["answers"]
