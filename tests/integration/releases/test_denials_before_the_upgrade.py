@@ -114,7 +114,9 @@ def test_upgrade_notes_query_lists_the_requests_without_a_notice_of_a_rejected_f
     assert run_query(REJECTED_FILES) == ([row] if is_listed else [])
 
 
-def test_upgrade_notes_query_omits_a_request_whose_partner_has_a_notice(approved_destination: Destination) -> None:
+def test_upgrade_notes_query_omits_a_request_only_if_its_notice_names_an_export(
+    approved_destination: Destination,
+) -> None:
     job = mark_as_not_delivered(unknown(approved_destination))
     append_evidence(job, REJECTION)
     append_evidence(job, CleanedUp())
@@ -126,3 +128,7 @@ def test_upgrade_notes_query_omits_a_request_whose_partner_has_a_notice(approved
     assert request.planned_at
     assert request.notices.get().export_ids == [job.id]
     assert run_query(REJECTED_FILES) == []
+
+    # Earlier releases emptied a waiting notice once the export had failed, and advised dismissing it.
+    request.notices.update(export_ids=[])
+    assert run_query(REJECTED_FILES) == [(request.id, approved_destination.name, job.expected_file_name)]

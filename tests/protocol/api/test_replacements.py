@@ -254,6 +254,7 @@ def test_replacement_requires_a_risk_questionnaire_if_the_original_may_have_arri
     assert count_replacements() == 1
 
 
+@pytest.mark.django_db(transaction=True, databases="__all__")
 def test_denial_with_blocked_access_does_not_spare_the_answers(
     api_client: ApiTestClient, approved_destination: Destination
 ) -> None:
