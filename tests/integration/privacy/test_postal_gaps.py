@@ -1,4 +1,4 @@
-"""The console warns if contacts have a street, but not the rest of what a request by post is matched by."""
+"""The console warns if contacts have a street or a postal code, but not the rest of what matches a request by post."""
 
 from unittest.mock import patch
 
@@ -6,12 +6,15 @@ import pytest
 from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
+from exports.choices import FieldRole
+from exports.contacts.fields import get_fields
 from exports.models import Tenant
 from exports.sql import execute
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.contacts import import_text, preview_and_confirm, run_imports, upload_text
 from tests.support.crm import PAGES, Crm
-from tests.support.privacy import ALIASES
+from tests.support.factories import ContractFactory
+from tests.support.privacy import ALIASES, deliver
 from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker
 
@@ -19,6 +22,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 WARNING = "requests by post may miss people"
 LETTER = {"name": "Z. Aubert", "street": "12 rue du Moulin", "postal_code": "75011"}
+ROWS = "B,Bo Berg,1 Quai Est,75012\nZ,Zoé Aubert,12 rue du Moulin,75011\n"
 
 
 @pytest.fixture
@@ -34,11 +38,13 @@ def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
 @pytest.mark.parametrize(
     ("header", "gap"),
     [
-        ("ID,Surname,Street,Zone", "no postal code"),
-        ("ID,Donor,Street,Zip", "no name"),
-        ("ID,First name,Street,Zip", "no name"),
-        ("ID,Donor,Street,Zone", "no postal code and no name"),
-        ("ID,Nombre,Calle,Apellidos del socio", "no postal code and no name"),
+        ("ID,Surname,Street,Zone", "a street but no postal code"),
+        ("ID,Donor,Street,Zip", "a street but no name"),
+        ("ID,First name,Street,Zip", "a street but no name"),
+        ("ID,Donor,Street,Zone", "a street but no postal code and no name"),
+        ("ID,Nombre,Calle,Apellidos del socio", "a street but no postal code and no name"),
+        ("ID,Name,Mailing Address,Zip", "a postal code but no street"),
+        ("ID,Donor,Line,Zip", "a postal code but no street and no name"),
         ("ID,Name,Street,Zip", ""),
         ("ID,Donor,Remark,Zone", ""),
     ],
@@ -51,7 +57,7 @@ def test_mapping_and_preview_name_what_is_missing(manager: RoleClient, header: s
     preview = text_of(manager.get(url))
 
     for page in (mapping, preview):
-        assert (WARNING in page) == (f"a street but {gap}, so" in page) == bool(gap)
+        assert (WARNING in page) == (f"would have {gap}, so" in page) == bool(gap)
     assert "Confirm import" in preview
 
 
@@ -66,11 +72,12 @@ def test_warning_ends_once_the_column_is_mapped(manager: RoleClient) -> None:
     assert WARNING not in text_of(manager.get(url)) + text_of(manager.get(f"{url}mapping/"))
 
 
-def test_file_of_streets_gets_no_warning_if_contacts_have_the_rest(crm: Crm) -> None:
+@pytest.mark.parametrize("text", ["ID,Street\nZ,14 rue du Moulin\n", "ID,Zip\nZ,75012\n"], ids=["street", "zip"])
+def test_file_of_one_part_gets_no_warning_if_contacts_have_the_rest(crm: Crm, text: str) -> None:
     crm.upload("Z,Zoé,Aubert,,,,12 rue du Moulin,75011")
     manager = sign_in_as("Contact managers", crm.recipient.tenant)
 
-    url = upload_text(manager, "ID,Street\nZ,14 rue du Moulin\n")
+    url = upload_text(manager, text)
 
     assert WARNING not in text_of(manager.get(f"{url}mapping/"))
 
@@ -115,6 +122,87 @@ def test_whole_names_are_found_if_the_mapping_follows_the_advice(crm: Crm) -> No
     crm.object(**LETTER)
 
     assert crm.send() == set()
+
+
+def test_objector_is_left_out_if_the_first_mapping_follows_the_advice_on_streets(crm: Crm) -> None:
+    manager = sign_in_as("Contact managers", crm.recipient.tenant)
+    url = upload_text(manager, f"ID,Name,Mailing Address,Zip\n{ROWS}")
+    advice = "If this file has streets, choose “Street” for that column in the mapping."
+    assert f"{WARNING}. {advice} You can still import this file." in text_of(manager.get(f"{url}mapping/"))
+
+    preview_and_confirm(manager, url, column_2="street")
+    crm.object(**LETTER)
+
+    assert crm.send() == set()
+
+
+def test_request_by_post_warns_until_the_streets_are_imported(crm: Crm) -> None:
+    tenant = crm.recipient.tenant
+    crm.upload("Z,Zoé,Aubert,,,,,75011")
+    sign_in_as("Contact managers", tenant, username="carla")
+    officer = crm.sign_in()
+    request = f"{PAGES}{crm.object(**LETTER)['id']}/"
+
+    page = text_of(officer.get(request))
+    assert "Your contacts have a postal code but no street, so this request may miss the person." in page
+    assert "their contact ID. Ask carla to import the missing streets, so that later requests match." in page
+
+    import_text(tenant, "id,street\nZ,12 rue du Moulin\n")
+
+    assert "may miss" not in text_of(officer.get(request))
+    assert crm.send() == set()
+
+
+@pytest.mark.parametrize(
+    ("header", "key", "role", "expected"),
+    [
+        ("ID,Name,Mailing Address,Zip", "mailing_address", FieldRole.STREET, "B,7 Quai Nord"),
+        ("ID,Name,Street,Zone", "zone", FieldRole.POSTAL_CODE, "B,75019"),
+    ],
+)
+def test_custom_field_that_gets_the_role_is_matched_and_stays_current(
+    crm: Crm, partner: PartnerAccount, *, header: str, key: str, role: FieldRole, expected: str
+) -> None:
+    """Moving the column would leave her out too, but the partner would keep getting Bo's old address."""
+    recipient = crm.recipient
+    manager = sign_in_as("Contact managers", recipient.tenant, username="carla")
+    preview_and_confirm(manager, upload_text(manager, f"{header}\n{ROWS}"))
+    terms = {"columns": ["external_id", key], "check_size_change": False}
+    ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms=terms)
+    request = f"{PAGES}{crm.object(**LETTER)['id']}/"
+    next_week = upload_text(manager, f"{header}\n" + ROWS.replace("1 Quai Est,75012", "7 Quai Nord,75019"))
+    run_imports()
+
+    preview = text_of(manager.get(next_week))
+    assert preview.index(f"give it the role “{role.label}”") < preview.index(f"choose “{role.label}”")
+    advice = text_of(crm.sign_in().get(request))
+    assert advice.index(f"give it the role “{role.label}”") < advice.index("Ask carla to import")
+
+    change = submit_form(manager, f"/admin/fields/{get_fields(recipient.tenant.id)[key].id}/", role=role)["Location"]
+    for url in (change, next_week):
+        run_imports()
+        submit_form(manager, url, action="confirm")
+    run_imports()
+
+    lines = recipient.file_path(deliver(recipient, crm.worker)).read_text().splitlines()
+    assert lines[1:] == [expected]
+
+
+@pytest.mark.parametrize(
+    ("earlier", "header"),
+    [
+        pytest.param("ID,Name,Notes,Zip", "ID,Name,Notes,Zip", id="a built-in field"),
+        pytest.param("ID,Name,Line,Zip", "ID,Name,Mailing Address,Zip", id="a field without a column"),
+        pytest.param("ID,Name,Notes,Visits", "ID,Name,Zip,Visits", id="a number field"),
+    ],
+)
+def test_mapping_advises_no_role_for_another_field(manager: RoleClient, earlier: str, header: str) -> None:
+    preview_and_confirm(manager, upload_text(manager, f"{earlier}\n{ROWS}"))
+
+    url = upload_text(manager, f"{header}\n{ROWS}")
+    run_imports()
+
+    assert f"{WARNING}. If this file has streets, choose “Street”" in text_of(manager.get(f"{url}mapping/"))
 
 
 def test_contacts_are_searched_for_a_value_only_when_needed(crm: Crm) -> None:
