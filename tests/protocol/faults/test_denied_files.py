@@ -12,9 +12,11 @@ from exports.states import Status
 from tests.support.console import bulk_reconciliation as bulk
 from tests.support.console.banners import give_answer, read_banner
 from tests.support.console.pages import (
+    EVERYONE,
     EXPORTS,
     REPLACEMENT_ANSWERS,
     fields_of,
+    find_suggested,
     run_bulk_actions,
     sign_in_as,
     submit_form,
@@ -34,6 +36,7 @@ from tests.support.worker import LocalWorker
 pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
 
 DENIAL = {"statement": "missing", "is_revoked": "on", "evidence_ref": "Pia by phone"}
+START = f"{EXPORTS}start/"
 REASON = {"reason": "They never got it"}
 
 Prepare = Callable[[ScriptedServer], ExportJob]
@@ -120,10 +123,10 @@ def deny_and_decide_otherwise(staff: RoleClient, job: ExportJob) -> None:
 
 
 def count_copies(server: ScriptedServer, operator: RoleClient, worker: LocalWorker) -> int:
-    """Send any replacements, and return how many data files the partner has then got in all."""
-    for replacement in ExportJob.objects.exclude(replaces_job_id=None):
-        operator.post(export_url(replacement.id, "send_now"))
-        worker.run(replacement)
+    """Send any waiting exports, and return how many data files the partner has then got in all."""
+    for job in ExportJob.objects.filter(status=Status.QUEUED):
+        operator.post(export_url(job.id, "send_now"))
+        worker.run(job)
     server.collect()
     return len(server.data)
 
@@ -176,6 +179,41 @@ def test_operator_cannot_send_a_second_copy_through_the_forms_for_several(
 
     assert count_copies(server, operator, local_worker) == 1
     assert "No replacement can be sent from here" in text_of(form)
+
+
+@pytest.mark.parametrize(
+    ("prepare", "mark_as_not_delivered"),
+    [(lose_the_answer_to_the_rename, deny), (leave_an_empty_file, deny_and_decide_otherwise)],
+)
+def test_new_export_asks_before_it_sends_a_second_copy_of_a_denied_file(
+    server: ScriptedServer,
+    local_worker: LocalWorker,
+    staff: RoleClient,
+    operator: RoleClient,
+    *,
+    prepare: Prepare,
+    mark_as_not_delivered: Callable[[RoleClient, ExportJob], None],
+) -> None:
+    job = deliver(server, local_worker, prepare)
+    mark_as_not_delivered(staff, job)
+
+    question = submit_form(operator, START, confirmed="yes", **EVERYONE)
+
+    assert count_copies(server, operator, local_worker) == 1
+    assert "A file for the same people was marked as not delivered" in text_of(question)
+    assert find_suggested(question) == {"Open the earlier export": export_url(job.id)}
+
+
+def test_operator_can_agree_to_a_new_export_of_a_file_that_was_really_lost(
+    server: ScriptedServer, local_worker: LocalWorker, staff: RoleClient, operator: RoleClient
+) -> None:
+    deny(staff, get_lost(local_worker, server.add_export()))
+    question = submit_form(operator, START, confirmed="yes", **EVERYONE)
+    assert count_copies(server, operator, local_worker) == 0
+
+    operator.post(START, fields_of(question) | {"send_again": "on"})
+
+    assert count_copies(server, operator, local_worker) == 1
 
 
 def test_approver_can_send_a_file_again_that_was_really_lost(

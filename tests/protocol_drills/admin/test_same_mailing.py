@@ -348,7 +348,9 @@ def test_failed_export_is_a_repeat_while_the_partner_reports_its_file(
     transitions.append_evidence(
         disputed, PartnerStatement(received=False, reference="T-2", observed_by="user:rita", observed_at=timezone.now())
     )
-    assert submit_form(operator, START, **CONFIRMED).status_code == 302
+    question = text_of(submit_form(operator, START, **CONFIRMED))
+    assert "may already have this mailing" not in question
+    assert "was marked as not delivered" in question
 
 
 @pytest.mark.parametrize("page", ["start", "replace"])
