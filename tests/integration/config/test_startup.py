@@ -3,6 +3,7 @@
 import os
 import sys
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -125,6 +126,26 @@ def test_unsafe_setting_is_refused_on_public_host(
     with pytest.raises(SystemExit):
         startup.check(process)
     assert message in capfd.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("host", "oidc_url", "is_refused"),
+    [
+        ("exports.example.org", "http://id.example.org", True),
+        ("exports.example.org", "HTTP://id.example.org", True),
+        ("exports.example.org", "https://id.example.org", False),
+        ("exports.example.org", "", False),
+        ("localhost", "http://localhost:8080", False),
+    ],
+)
+def test_identity_provider_without_tls_is_refused_on_public_host(
+    settings: Any, capfd: pytest.CaptureFixture[str], host: str, oidc_url: str, *, is_refused: bool
+) -> None:
+    settings.ALLOWED_HOSTS = [host]
+    settings.ENVIRONMENT = settings.ENVIRONMENT.model_copy(update={"oidc_url": oidc_url})
+    with suppress(SystemExit):
+        startup.check("web")
+    assert ("OIDC_URL must use https" in capfd.readouterr().err) == is_refused
 
 
 def test_demo_settings_are_refused_on_public_host() -> None:
