@@ -49,6 +49,18 @@ def test_mapping_page_asks_about_other_numbers_but_holds_nothing(shop: LetterSho
     assert ContactImport.objects.get(status="Waiting").risks == []
 
 
+def test_numbers_with_extensions_are_compared_if_the_mapping_follows_the_note(shop: LetterShop) -> None:
+    manager = shop.sign_in_as("Contact managers")
+    url = upload_text(manager, "external_id,Contact number\n1,+1 202 555 0123 x12\n2,+1 202 555 0199 x7\n")
+    assert "The examples in “Contact number” look like phone numbers" in text_of(manager.get(f"{url}mapping/"))
+
+    preview_and_confirm(manager, url, column_1="new:phone")
+    suppress(shop.tenant, phone="+1 202 555 0123")
+    shop.export()
+
+    assert shop.read_files() == {"contacts-1.csv": b"external_id\n2\n"}
+
+
 def test_approval_names_the_fields_that_its_lists_check(shop: LetterShop) -> None:
     ContactFieldFactory.create(tenant=shop.tenant, key="landline", type="phone")
     ContactFieldFactory.create(tenant=shop.tenant, key="contact_number")

@@ -35,6 +35,9 @@ def test_neither_values_nor_a_part_of_the_heading_make_a_phone_field(heading: st
         "030/1234567",
         "(202) 555-0123",
         "01.23.45.67.89",
+        "+1 202 555 0123 x12",
+        "+1-202-555-0123x12345",
+        "(202) 555-0123, Ext. 4",
     ],
 )
 def test_usual_notations_look_like_phone_numbers(value: str) -> None:
@@ -53,6 +56,9 @@ def test_usual_notations_look_like_phone_numbers(value: str) -> None:
         "1 234 567 890",
         "02134-1234",
         "01310-100",
+        "1920 x 1080",
+        "02134-1234 #12",
+        "012345678 x12",
     ],
 )
 def test_ids_amounts_and_postal_codes_do_not_look_like_phone_numbers(value: str) -> None:
@@ -62,3 +68,8 @@ def test_ids_amounts_and_postal_codes_do_not_look_like_phone_numbers(value: str)
 @pytest.mark.parametrize("heading", ["Legacy ID", "Customer no.", "Kundennummer"])
 def test_id_with_a_leading_zero_is_told_by_its_heading(heading: str) -> None:
     assert not may_hold_phones(heading, ["0100004711"])
+
+
+def test_long_line_of_number_signs_is_no_phone_number() -> None:
+    """With an unbounded pattern for extensions, this would run into the timeout."""
+    assert not may_hold_phones("Column 7", ["1" + "#" * 50_000])
