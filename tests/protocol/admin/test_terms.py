@@ -1,12 +1,14 @@
 """Tests for changing the partner of a queued export in the console, including conflicting changes (invariant I1)."""
 
+import re
 from typing import Any
 
 import pytest
 
 from exports.actions.change_terms import Changed, TermsEdit, change_terms
+from exports.admin.exports.urls import export_url
 from exports.models import Destination, ExportJob, OutboxMessage, Tenant, TermsChange
-from tests.support.console.pages import fields_of, get_choices, submit_form, text_of
+from tests.support.console.pages import fields_of, get_choices, start_export, submit_and_confirm, submit_form, text_of
 from tests.support.database.sessions import session
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import reload
@@ -164,3 +166,19 @@ def test_option_to_change_partner_requires_a_second_partner(operator: RoleClient
 
     DestinationFactory.create(tenant=destination.tenant)
     assert "Change partner" in text_of(operator.get(page))
+
+
+@pytest.mark.parametrize(("earlier_clicks", "entry"), [(0, "skipped by olga"), (1, "skipped by olga 2 times")])
+def test_timeline_counts_each_click_on_send_now_once(
+    operator: RoleClient, approved_destination: Destination, earlier_clicks: int, entry: str
+) -> None:
+    start_export(operator)
+    job = ExportJob.objects.get()
+    agency = DestinationFactory.create(tenant=approved_destination.tenant, approved=True)
+    for _ in range(earlier_clicks):
+        operator.post(export_url(job.id, "send_now"))
+    submit_and_confirm(operator, get_url(job), destination=str(agency.id), reason="It is closed")
+
+    operator.post(export_url(job.id, "send_now"))
+
+    assert re.findall(r"skipped by olga(?: \d+ times)?", text_of(operator.get(export_url(job.id)))) == [entry]
