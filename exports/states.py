@@ -22,14 +22,23 @@ def derive_delivery_key(job_id: UUID) -> str:
 
 class Status(StrEnum):
     QUEUED = "Queued"
+    """It waits for a worker, or for a hold to end."""
     RUNNING = "Running"
+    """A worker is building the file. Nothing has been sent, and a cancellation still stops it."""
     DELIVERING = "Delivering"
+    """Its delivery is authorized, so it can no longer be cancelled, and is never tried by another attempt."""
     CANCELED = "Canceled"
+    """It was cancelled while queued."""
     REJECTED = "Rejected"
+    """Our policy refused to start it. A partner's rejection of a file is evidence, and not a status."""
     STOPPED = "Stopped"
+    """It was cancelled while running, before anything was sent."""
     FAILED = "Failed"
+    """It is recorded as not delivered, for a `FailureReason`. A person can record that without proof."""
     COMPLETED = "Completed"
+    """It is recorded as delivered, or as stored for download. A person can record that without proof."""
     OUTCOME_UNKNOWN = "OutcomeUnknown"
+    """The file may have arrived. It stays so until a person or the partner's acknowledgment settles it."""
 
 
 class EventKind(StrEnum):
@@ -115,7 +124,7 @@ REPLACEABLE_FAILURES = frozenset(
 )
 """A failed export can be replaced only if it failed for one of these reasons.
 
-Each reason proves that no file was published on the partner's server.
+A person can record `NotDelivered` without proof, so `find_proven_unsent()` decides whether that takes an approver.
 """
 
 Transition = tuple[Status | None, Status]
