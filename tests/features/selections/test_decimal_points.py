@@ -47,6 +47,17 @@ def test_one_note_says_what_the_value_counts_as(partner: GermanPartner, comparis
     assert page.count(REASON) == 1
 
 
+def test_second_condition_gets_its_own_note(partner: GermanPartner) -> None:
+    operator = sign_in_as("Export operators", partner.tenant)
+    second = {"filters-1-field": "total", "filters-1-operator": "less", "filters-1-value": "5.000"}
+    entered = enter_condition("total", "greater", "1.000") | second | {"filters-TOTAL_FORMS": "2"}
+
+    page = text_of(submit_form(operator, START, preview="yes", **entered))
+
+    assert "“1.000” counts as 1, not as 1000," in page
+    assert "“5.000” counts as 5, not as 5000," in page
+
+
 def test_point_in_a_currency_sign_marks_no_decimals(partner: GermanPartner) -> None:
     ContactField.objects.filter(key="total").update(currency="CHF")
 

@@ -8,12 +8,14 @@ import pytest
 from django.core import mail
 
 from exports.contacts.store import save_contacts
+from exports.contracts.versions import forget_contracts
 from exports.delivery.evidence import Acknowledged, Binding, CleanedUp
-from exports.models import ExportJob, Tenant
+from exports.models import DestinationContract, ExportJob, Tenant
 from exports.queries.delivery_case import load_evidence
+from tests.support.console.pages import sign_in_as
 from tests.support.constants import ALIASES
 from tests.support.faults.originals import deny, get_lost, replace
-from tests.support.privacy import process_requests, suppress
+from tests.support.privacy import download_disclosures, process_requests, suppress
 from tests.support.queries import reload
 from tests.support.sftp.scripted import ScriptedServer, hang_up, poll
 from tests.support.worker import LocalWorker
@@ -66,6 +68,38 @@ def test_partner_is_told_about_a_person_in_a_renamed_file_that_it_rejected(
     deny_and_clean_up(job)
 
     assert is_objection_passed_on(job.tenant, "ann") is is_told
+
+
+def test_delivered_file_that_the_partner_rejected_is_disclosed_as_delivered(
+    server: ScriptedServer, local_worker: LocalWorker
+) -> None:
+    job = server.add_export(**TERMS)
+    local_worker.run(job)
+    server.collect(REJECTED)
+    poll(job)
+    assert list_rejections(job) == [Binding.ATTEMPT]
+
+    disclosures = download_disclosures(sign_in_as("Privacy officers", job.tenant), "ann")
+
+    assert [delivery for _partner, delivery, _data in disclosures] == ["Delivered"]
+
+
+def test_notice_of_a_rejected_file_is_planned_even_if_its_contract_cannot_be_read(
+    server: ScriptedServer, local_worker: LocalWorker
+) -> None:
+    server.after["rename"] = [server.collect_and_hang_up(REJECTED)]
+    job = server.add_export(**TERMS)
+    local_worker.run(job)
+    poll(job)
+    deny_and_clean_up(job)
+    DestinationContract.objects.filter(destination=job.destination).update(terms={})
+    forget_contracts()
+
+    request = suppress(job.tenant, external_id="ann")
+    process_requests()
+
+    assert [notice.export_ids for notice in request.notices.all()] == [[job.id]]
+    assert "Contact the partner." in request.notices.get().problem  # It cannot be sent without the terms.
 
 
 @pytest.mark.parametrize("is_empty", [True, False], ids=["empty", "a part"])
