@@ -1,11 +1,12 @@
-"""Tests of the oracle itself: each plants a fault, which the oracle must find within `MAX_STEPS` steps.
+"""Tests of the oracle itself: each plants a fault, which one particular check of the oracle must report.
 
-The seed decides which consequence of a fault the oracle meets first. So each fault lists the reports that it can
-rightly cause.
+A fault has several consequences, and the seed decides which one the oracle meets first. Each fault therefore has a
+fixed seed, whose first history gives the fault's report. If a change alters the histories and another report comes
+first, do not accept that report. Set the fault's seed to one more than the seed in the failure, until the test passes.
 """
 
 from contextlib import AbstractContextManager
-from typing import Any
+from typing import Any, NamedTuple
 from unittest.mock import patch
 
 import pytest
@@ -21,15 +22,25 @@ from exports.privacy.disclosures import Disclosure
 from tests.support.database.patches import patch_function
 from tests.support.oracle.driver import Servers
 from tests.support.oracle.simulation import run_oracle
-from tests.support.scale import SEED
 
 pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, databases="__all__")]
 
 MAX_STEPS = 3_000
-"""A run ends at the first violation. The limit leaves room for an unlucky seed."""
-_WRONG_KEYS = "I11: the removal row|I12: the partner lacks|.*baseline_of_another_key"
-_WRONG_SELECTION = "I1[13]|I12: the selected key|I12: the partner lacks a resend"
-_NO_NOTICE = "I14: no notice made"
+"""A run ends at the first violation. The limit leaves room for further histories if the first no longer has one."""
+
+
+class Fault(NamedTuple):
+    """A planted fault, and how the oracle finds it.
+
+    Attributes:
+        plant: The patch that causes the fault.
+        seed: The seed of the first history.
+        report: A pattern for the start of the message of one assertion in the oracle.
+    """
+
+    plant: AbstractContextManager[Any]
+    seed: int
+    report: str
 
 
 def _learn_only_once(person: rules.Person, source: int, identifiers: set[rules.Identifier]) -> bool:
@@ -51,12 +62,13 @@ def _ignore_temporary_file(disclosure: Disclosure) -> bool:
     return not disclosure.is_not_downloaded and (disclosure.export.status != "Failed" or disclosure.failed_but_arrived)
 
 
-FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
-    "old keys are removed through a new key column": (
+FAULTS = {
+    "old keys are removed through a new key column": Fault(
         patch("exports.files.baseline._has_same_key", lambda old, new: old.only_changes and new.only_changes),
-        _WRONG_KEYS,
+        seed=5,
+        report="I11: the removal row .* reveals a new value",
     ),
-    "a new key format keeps the baseline": (
+    "a new key format keeps the baseline": Fault(
         patch(
             "exports.files.baseline._has_same_key",
             lambda old, new: (
@@ -65,75 +77,101 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
                 and old.columns[old.key_index].field == new.columns[new.key_index].field
             ),
         ),
-        _WRONG_KEYS,
+        seed=5,
+        report="I11: the removal row .* reveals a new value",
     ),
-    "a new server gets only the changes": (
+    "a new server gets only the changes": Fault(
         patch(
             "exports.actions.change_contract.apply_contract_change",
             lambda destination_id, old, new, _choice: apply_contract_change(destination_id, old, new, None),
         ),
-        "I12: the partner lacks",
+        seed=1,
+        report="I12: the partner lacks a resend",
     ),
-    "a delta builds on a rejected one": (
+    "a delta builds on a rejected one": Fault(
         patch_function("exports_delta_files", "f.is_rejected", "false"),
-        "I12: the partner",
+        seed=2,
+        report="I12: the partner lacks .* and holds",
     ),
-    "a notice reveals a value that was sent hashed or formatted": (
+    "a notice reveals a value that was sent hashed or formatted": Fault(
         patch("exports.privacy.identifiers.compose_cell", lambda column, fields, _: original_sql(fields[column.field])),
-        f"I11: a notice reveals|{_NO_NOTICE}",
+        seed=1,
+        report="I11: a notice reveals",
     ),
-    "retention forgets contacts that a partner holds": (
+    "retention forgets contacts that a partner holds": Fault(
         patch_function("exports_remove_expired", "x.ended_at < replaced.at", "true"),
-        f"I14: (no record shows|.* had .*, not None)|{_NO_NOTICE}",
+        seed=1,
+        report="I14: no record shows that the partner holds",
     ),
-    "files contain every tenant's contacts": (
+    "files contain every tenant's contacts": Fault(
         patch.object(ContactQuery, "_is_live", lambda _: sql.SQL("contact.external_id IS NOT NULL")),
-        _WRONG_SELECTION,
+        seed=2,
+        report="I11: the file has the unapproved rows",
     ),
-    "yes is read as no": (patch.dict(normalization._BOOLEANS, {"yes": "false"}), _WRONG_SELECTION),
-    "a request forgets the addresses that a contact gains": (
+    "yes is read as no": Fault(
+        patch.dict(normalization._BOOLEANS, {"yes": "false"}),
+        seed=1,
+        report="I11: the file has the unapproved rows",
+    ),
+    "a request forgets the addresses that a contact gains": Fault(
         patch.object(rules.Person, "learn", _learn_only_once),
-        "I1[45]",
+        seed=2,
+        report="I15: .* brought an erased person back",
     ),
-    "a near match is sent": (
+    "a near match is sent": Fault(
         patch.object(rules.Person, "list_lookups", _look_up_only_exact_values),
-        f"I15|{_NO_NOTICE}",
+        seed=12,
+        report="I15: the objectors .* are not left out",
     ),
-    "a near match is linked": (patch.object(rules.Person, "_is_linked", _link_any_match), "I1[346]|I15: the stranger"),
-    "a placeholder links strangers": (patch("exports.contacts.matching.links.MIN_SHARING_NAMES", 100), "I1[356]"),
-    "authorization ignores changed values": (
+    "a near match is linked": Fault(
+        patch.object(rules.Person, "_is_linked", _link_any_match),
+        seed=2,
+        report="I16: the stranger .* is linked to",
+    ),
+    "a placeholder links strangers": Fault(
+        patch("exports.contacts.matching.links.MIN_SHARING_NAMES", 100),
+        seed=4,
+        report="I15: the stranger .* is left out",
+    ),
+    "authorization ignores changed values": Fault(
         patch_function("exports_contains_changed", "c.is_deletion = deleted", "c.is_deletion AND deleted"),
-        "I11: .* had changed before authorization",
+        seed=1,
+        report="I11: Record.* had changed before authorization",
     ),
-    "publication ignores privacy requests": (
+    "publication ignores privacy requests": Fault(
         patch_function("exports_is_objected_to", "f.attempt_id = attempt", "false"),
-        "I15: the objectors",
+        seed=1,
+        report="I15: the objectors .* were sent",
     ),
-    "a temporary file that stays is not a disclosure": (
+    "a temporary file that stays is not a disclosure": Fault(
         patch.object(Disclosure, "may_have_arrived", property(_ignore_temporary_file)),
-        "I14",
+        seed=2,
+        report="I14: .* had .*, not None",
     ),
-    "a download ignores privacy requests": (
+    "a download ignores privacy requests": Fault(
         patch_function(
             "exports_check_download",
             "WHEN public.exports_is_objected_to",
             "WHEN false AND public.exports_is_objected_to",
         ),
-        "I15: the objectors|.*suppressed_contact_downloaded",
+        seed=1,
+        report="I15: the objectors .* were sent",
     ),
-    "a file that was only stored counts as received": (
+    "a file that was only stored counts as received": Fault(
         patch_function("exports_never_left", "d.kind = 'download'", "false"),
-        "I1[14]",
+        seed=1,
+        report="I11: a notice reveals",
     ),
-    "an erasure keeps former identifiers": (
+    "an erasure keeps former identifiers": Fault(
         patch_function("exports_erase", "f.contact_id = l.contact_id", "false"),
-        "I15: after the erasure|.*erased_values_kept",
+        seed=1,
+        report="I15: after the erasure",
     ),
 }
 
 
-@pytest.mark.parametrize(("fault", "violation"), FAULTS.values(), ids=FAULTS)
-def test_oracle_finds_a_planted_fault(servers: Servers, fault: AbstractContextManager[Any], violation: str) -> None:
-    with fault, pytest.raises(AssertionError, match=f"^({violation})") as raised:
-        run_oracle(servers, steps=MAX_STEPS, first_seed=SEED)
-    print(raised.value.__notes__[-1])  # noqa: T201 - with -s, shows how many steps were needed
+@pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS)
+def test_oracle_finds_a_planted_fault(servers: Servers, fault: Fault) -> None:
+    with fault.plant, pytest.raises(AssertionError, match=f"^{fault.report}") as raised:
+        run_oracle(servers, steps=MAX_STEPS, first_seed=fault.seed)
+    print(raised.value.__notes__[-1])  # noqa: T201 - with -s, shows the seed of the history that gave the report
