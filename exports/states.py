@@ -117,14 +117,14 @@ An export can leave one of these statuses only through reconciliation or correct
 """
 
 UNDELIVERED = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED})
-"""The statuses of exports that ended without delivering a file."""
+"""The statuses of exports that have ended, and are recorded as not delivered."""
 
 REPLACEABLE_FAILURES = frozenset(
     {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED, FailureReason.NOT_DELIVERED}
 )
 """A failed export can be replaced only if it failed for one of these reasons.
 
-A person can record `NotDelivered` without proof, so `find_proven_unsent()` decides whether that takes an approver.
+A person can record `NotDelivered` without proof. Replacing such an export takes an approver.
 """
 
 Transition = tuple[Status | None, Status]

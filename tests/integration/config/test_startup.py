@@ -134,6 +134,7 @@ def test_unsafe_setting_is_refused_on_public_host(
         ("exports.example.org", "http://id.example.org", True),
         ("exports.example.org", "HTTP://id.example.org", True),
         ("exports.example.org", "https://id.example.org", False),
+        ("exports.example.org", "HTTPS://id.example.org", False),
         ("exports.example.org", "", False),
         ("localhost", "http://localhost:8080", False),
     ],

@@ -20,6 +20,7 @@ from tests.support.console.pages import (
     EXPORTS,
     REPLACEMENT_ANSWERS,
     fields_of,
+    find_suggested,
     sign_in_as,
     submit_form,
     text_of,
@@ -163,13 +164,14 @@ def test_proved_failures_crowd_out_no_denied_file(
     assert list_shown(start(operator)) == [str(denied.id)]
 
 
-def test_question_names_the_same_mailing_before_later_ones(
+def test_later_failures_crowd_out_no_denial_of_the_same_mailing(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     denied = situations.denied(approved_destination)
-    deny_under_another_name(approved_destination)
+    for _ in range(MAX_REPEATS):
+        deny_under_another_name(approved_destination)
 
-    assert list_shown(start(operator))[0] == str(denied.id)
+    assert find_suggested(start(operator)) == {"Open the earlier export": export_url(denied.id)}
 
 
 def test_failures_of_one_outage_do_not_hold_up_a_replacement(approved_destination: Destination) -> None:

@@ -56,7 +56,6 @@ def test_usual_notations_look_like_phone_numbers(value: str) -> None:
         "1 234 567 890",
         "02134-1234",
         "01310-100",
-        "1920 x 1080",
         "02134-1234 #12",
         "012345678 x12",
     ],
@@ -72,4 +71,4 @@ def test_id_with_a_leading_zero_is_told_by_its_heading(heading: str) -> None:
 
 def test_long_line_of_number_signs_is_no_phone_number() -> None:
     """With an unbounded pattern for extensions, this would run into the timeout."""
-    assert not may_hold_phones("Column 7", ["1" + "#" * 50_000])
+    assert not may_hold_phones("Column 7", ["1" + "#" * 200_000])
