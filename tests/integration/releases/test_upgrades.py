@@ -89,6 +89,7 @@ WITHOUT_DUMP = {
     "2.9.2",
     "2.9.3",
     "2.9.4",
+    "2.9.5",
 }
 """These releases changed no migration and no stored format, so the dump before each one covers it."""
 DUMPED = [version for version in RELEASED if version not in WITHOUT_DUMP]
