@@ -4,10 +4,11 @@ They run the same SQL statements as production, under the same database roles.
 """
 
 from collections.abc import Sequence
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from uuid import UUID
 
 from django.db import connections
+from django.db.models import F
 
 from exports.delivery.evidence import (
     AboutToPublish,
@@ -163,6 +164,14 @@ def backdate_wake_up(*jobs: ExportJob, seconds: float) -> None:
 def backdate_creation(job: ExportJob, seconds: float) -> None:
     """Set an export's creation time to `seconds` ago."""
     _backdate("created_at", [job], seconds)
+
+
+def backdate_history(job: ExportJob, age: timedelta) -> None:
+    """Make an export's creation, its authorization and all of its events older by `age`."""
+    ExportJob.objects.filter(id=job.id).update(
+        created_at=F("created_at") - age, delivery_authorized_at=F("delivery_authorized_at") - age
+    )
+    ExportAttemptEvent.objects.filter(job=job).update(recorded_at=F("recorded_at") - age)
 
 
 def backdate_authorization(job: ExportJob, seconds: float) -> None:

@@ -5,12 +5,11 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
-from django.db.models import F
 
 from exports.access import APPROVERS
 from exports.admin.exports.remedies import repeat_url
 from exports.admin.exports.urls import export_url
-from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
+from exports.models import Destination, ExportJob, Tenant
 from exports.queries.mailings import MAX_REPEATS
 from exports.states import Status
 from tests.support import situations
@@ -29,6 +28,7 @@ from tests.support.constants import ALIASES
 from tests.support.deltas import DELTA_TERMS
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.roles import RoleClient
+from tests.support.transitions import backdate_history
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -38,17 +38,12 @@ MARKED = "A file for the same people was marked as not delivered"
 Create = Callable[[Destination], object]
 
 
-def start(operator: RoleClient, url: str = START, **values: str) -> Any:
-    return submit_form(operator, url, confirmed="yes", **EVERYONE | values)
+def start(operator: RoleClient, url: str = START) -> Any:
+    return submit_form(operator, url, confirmed="yes", **EVERYONE)
 
 
 def list_shown(question: Any) -> list[str]:
     return str(fields_of(question)["shown_exports"]).split()
-
-
-def let_time_pass(hours: int) -> None:
-    ExportJob.objects.update(delivery_authorized_at=F("delivery_authorized_at") - timedelta(hours=hours))
-    ExportAttemptEvent.objects.update(recorded_at=F("recorded_at") - timedelta(hours=hours))
 
 
 def correct_a_delivery(partner: Destination) -> None:
@@ -69,14 +64,13 @@ def deny_under_another_name(partner: Destination) -> None:
 
 def deny_an_old_file_23_hours_ago(partner: Destination) -> None:
     job = situations.unknown(partner)
-    let_time_pass(72)
+    backdate_history(job, timedelta(hours=72))
     situations.mark_as_not_delivered(situations.save_no(job))
-    let_time_pass(23)
+    backdate_history(job, timedelta(hours=23))
 
 
 def deny_25_hours_ago(partner: Destination) -> None:
-    situations.denied(partner)
-    let_time_pass(25)
+    backdate_history(situations.denied(partner), timedelta(hours=25))
 
 
 def mark_with_proof(partner: Destination) -> None:

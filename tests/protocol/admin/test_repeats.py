@@ -5,13 +5,12 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
-from django.db.models import F
 
 from exports.actions.repeats import REPEAT_CONFIRMED
 from exports.admin.exports.urls import export_url
 from exports.contacts.conditions import Condition, OneRowPer
 from exports.files.selections import build_selection, save_selection
-from exports.models import AuditEntry, Destination, ExportAttemptEvent, ExportJob, Selection, Tenant
+from exports.models import AuditEntry, Destination, ExportJob, Selection, Tenant
 from exports.queries.mailings import Mailing, find_repeats
 from exports.states import FailureReason, Status
 from tests.support import situations
@@ -21,6 +20,7 @@ from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory
 from tests.support.roles import RoleClient, run_as
+from tests.support.transitions import backdate_history
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -28,14 +28,6 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 START = f"{EXPORTS}start/"
 CONFIRMED = {"confirmed": "yes"} | EVERYONE
 TICKED = CONFIRMED | {"send_again": "on"}
-
-
-def backdate(job: ExportJob, days: int) -> None:
-    age = timedelta(days=days)
-    ExportJob.objects.filter(id=job.id).update(
-        created_at=F("created_at") - age, delivery_authorized_at=F("delivery_authorized_at") - age
-    )
-    ExportAttemptEvent.objects.filter(job=job).update(recorded_at=F("recorded_at") - age)
 
 
 def run_again(operator: RoleClient, job: ExportJob) -> Any:
@@ -69,8 +61,8 @@ def test_exports_count_if_they_send_or_recently_sent(approved_destination: Desti
     ExportFactory.create(original=found, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
     old_delivery = histories.completed(partner)
     old_unknown = histories.unknown(partner)
-    backdate(old_delivery, 2)
-    backdate(old_unknown, 30)
+    backdate_history(old_delivery, timedelta(days=2))
+    backdate_history(old_unknown, timedelta(days=30))
     expected = {found, old_unknown}
     for create in (histories.completed, histories.queued, histories.running, histories.delivering):
         expected.add(create(partner))
@@ -90,10 +82,10 @@ def test_running_a_rejected_file_again_asks_if_it_was_sent_since(
     original = histories.build_failed(approved_destination) if is_replacement else None
     rejected = ExportFactory.create(destination=approved_destination, original=original, completed=True)
     # It was delivered 32 days ago, and we read the rejection 30 days ago.
-    backdate(rejected, 2)
-    backdate(situations.save_rejection(rejected), 30)
+    backdate_history(rejected, timedelta(days=2))
+    backdate_history(situations.save_rejection(rejected), timedelta(days=30))
     resent = situations.delivered(approved_destination)
-    backdate(resent, days_since_resend)
+    backdate_history(resent, timedelta(days=days_since_resend))
 
     response = run_again(operator, rejected)
 
@@ -105,9 +97,9 @@ def test_running_a_rejected_file_again_asks_if_it_was_sent_since(
 def test_running_an_old_rejected_file_again_for_the_first_time_does_not_ask(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
-    backdate(situations.delivered(approved_destination), 9)
+    backdate_history(situations.delivered(approved_destination), timedelta(days=9))
     rejected = situations.save_rejection(situations.delivered(approved_destination))
-    backdate(rejected, 2)
+    backdate_history(rejected, timedelta(days=2))
 
     assert run_again(operator, rejected).status_code == 302
 
@@ -116,8 +108,8 @@ def test_running_an_accepted_file_again_looks_back_one_day(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     accepted = situations.delivered(approved_destination)
-    backdate(accepted, 9)
-    backdate(situations.delivered(approved_destination), 2)
+    backdate_history(accepted, timedelta(days=9))
+    backdate_history(situations.delivered(approved_destination), timedelta(days=2))
 
     assert run_again(operator, accepted).status_code == 302
 
