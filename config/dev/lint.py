@@ -7,7 +7,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from config.dev.stack import make_environment
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 
 TEMPLATE_DIRECTORIES = ("templates", "config/dev/demo/templates")
 CHECKS = (
@@ -26,7 +26,7 @@ def run_check(check: tuple[str, ...]) -> bool:
     started_at = time.monotonic()
     environment = os.environ | make_environment("config.settings.base", ALLOWED_HOSTS="exports.example")
     done = subprocess.run(
-        [sys.executable, *check], cwd=PROJECT, env=environment, capture_output=True, text=True, check=False
+        [sys.executable, *check], cwd=BASE_DIR, env=environment, capture_output=True, text=True, check=False
     )
     result = "ok" if done.returncode == 0 else f"FAILED\n{done.stdout}{done.stderr}"
     print(f"{' '.join(check[1:])}: {result} ({time.monotonic() - started_at:.1f} s)", flush=True)  # noqa: T201 - the command's output

@@ -19,9 +19,8 @@ from typing import IO, Any, NamedTuple, cast
 import psutil
 
 from exports.errors import ExportError
-from exports.support.program import BASE_DIR, WORK_DIR
+from exports.support.program import WORK_DIR
 
-PROJECT = BASE_DIR
 SERVERS = frozenset({"postgres", "broker", "partner"})
 """The processes that are stopped last, because all others depend on them."""
 MAX_LOG_BYTES = 10 * 2**20

@@ -12,7 +12,7 @@ import pytest
 from config.dev.stack import Stack
 from config.embedded.builds import choose_build
 from config.embedded.directory import find_free_port, is_ready
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 from tests.support.constants import IMAGE_POSTGRES_MAJOR
 from tests.support.installation import deliver_export, run_service, seed_partner, wait_for
 from tests.support.servers.postgres import NON_DURABLE_OPTIONS
@@ -42,7 +42,7 @@ def make_servers(path: Path) -> Stack:
 def test_container_image_sets_up_database_and_delivers_export(tmp_path: Path, request: pytest.FixtureRequest) -> None:
     engine = find_engine()
     build = [engine, "build", "--network=host", "--file=deploy/Dockerfile", f"--tag={IMAGE}", "."]
-    subprocess.run(build, cwd=PROJECT, check=True, timeout=1800)
+    subprocess.run(build, cwd=BASE_DIR, check=True, timeout=1800)
     servers = make_servers(tmp_path / "servers")
     request.addfinalizer(servers.remove)
     servers.start()

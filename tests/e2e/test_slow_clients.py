@@ -20,10 +20,10 @@ from django.contrib.auth.models import User
 
 from config.dev.stack import Stack
 from config.embedded.directory import LOOPBACK, find_free_port, is_listening
-from config.embedded.processes import PROJECT
 from exports.imports.uploads import open_upload
 from exports.models import ContactImport, Tenant
 from exports.states import Status
+from exports.support.program import BASE_DIR
 from tests.support.console.pages import sign_in_as, signed_in
 from tests.support.constants import ALIASES, EXPORTS_URL
 from tests.support.dependencies import require_program
@@ -72,7 +72,7 @@ def web_port(stack: Stack, spool: Path, settings: Any) -> Iterator[int]:
 @pytest.fixture
 def caddy_port(web_port: int, tmp_path: Path) -> Iterator[int]:
     port = find_free_port()
-    (rule,) = re.findall(r"```text\n([^`]*reverse_proxy[^`]*)```", (PROJECT / "docs/guides/install.md").read_text())
+    (rule,) = re.findall(r"```text\n([^`]*reverse_proxy[^`]*)```", (BASE_DIR / "docs/guides/install.md").read_text())
     rule = rule.replace("exports.example.org", f"http://{LOOPBACK}:{port}").replace(":8000\n", f":{web_port}\n")
     (tmp_path / "Caddyfile").write_text(rule.replace("{\n", f"{{\nadmin off\ndefault_bind {LOOPBACK}\n", 1))
     command = [require_program("caddy"), "run", "--config", str(tmp_path / "Caddyfile")]

@@ -5,7 +5,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports
@@ -22,7 +22,7 @@ def test_tutorials_consent_field_takes_a_late_opt_out(partner: PartnerAccount, l
     series = ExportSeries(partner, local_worker, columns=["family_name"], filters=filters)
     tenant = series.recipient.tenant
     manager = sign_in_as("Contact managers", tenant)
-    text = find_code_blocks(PROJECT / "docs/tutorial.md", "text")[0]
+    text = find_code_blocks(BASE_DIR / "docs/tutorial.md", "text")[0]
     before_upload = timezone.now()
 
     mapping_url = submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile("crm.csv", text.encode())).url

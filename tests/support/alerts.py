@@ -9,8 +9,8 @@ from typing import Any
 from prometheus_client import generate_latest
 from prometheus_client.parser import text_string_to_metric_families
 
-from config.embedded.processes import PROJECT
 from exports import metrics
+from exports.support.program import BASE_DIR
 from tests.support.dependencies import require_program
 from tests.support.roles import RoleClient
 
@@ -49,7 +49,7 @@ def check_firing(directory: Path, scrapes: Iterable[tuple[str, int]], expected: 
         "exp_samples": [{"labels": f'{{alertname="{name}"}}', "value": 1} for name in sorted(expected)],
     }
     case = {"interval": interval, "input_series": series, "promql_expr_test": [query]}
-    rules = {"rule_files": [str(PROJECT / "deploy/alerts.yml")], "evaluation_interval": interval, "tests": [case]}
+    rules = {"rule_files": [str(BASE_DIR / "deploy/alerts.yml")], "evaluation_interval": interval, "tests": [case]}
     file = directory / "alerts-test.yml"
     file.write_text(json.dumps(rules))  # JSON is YAML
     result = subprocess.run(

@@ -6,12 +6,12 @@ import sysconfig
 import venv
 from pathlib import Path
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 
 TIMEOUT_SECONDS = 120
 
 
-def build(target: str, directory: Path, source: Path = PROJECT) -> Path:
+def build(target: str, directory: Path, source: Path = BASE_DIR) -> Path:
     """Build the `wheel` or the `sdist` into an empty directory, and return it."""
     command = [sys.executable, "-m", "hatchling", "build", "--target", target, "--directory", directory]
     subprocess.run(command, cwd=source, check=True, timeout=TIMEOUT_SECONDS)

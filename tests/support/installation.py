@@ -17,7 +17,7 @@ import urllib3
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 from tests.support.constants import PASSWORD
 from tests.support.processes import Process
 from tests.support.servers.stack_process import SAME_SERVERS, find_processes
@@ -30,7 +30,7 @@ def run_python(environment: Mapping[str, str], *arguments: str | Path) -> subpro
     """Run Python in the project directory, without inheriting any environment variables."""
     return subprocess.run(
         [sys.executable, *arguments],
-        cwd=PROJECT,
+        cwd=BASE_DIR,
         env=environment,
         capture_output=True,
         text=True,
@@ -49,7 +49,7 @@ def manage(environment: Mapping[str, str], *arguments: str | Path) -> str:
 def write_command(directory: Path) -> None:
     """Put a `contact-exports` that runs this clone into a directory, for the manual's examples."""
     command = directory / "contact-exports"
-    command.write_text(f'#!/bin/sh\nexec "{sys.executable}" "{PROJECT}/manage.py" "$@"\n')
+    command.write_text(f'#!/bin/sh\nexec "{sys.executable}" "{BASE_DIR}/manage.py" "$@"\n')
     command.chmod(0o755)
 
 

@@ -12,8 +12,8 @@ from urllib.parse import urlsplit, urlunsplit
 
 from django.db import connections
 
-from config.embedded.processes import PROJECT
 from config.env import URL_VARIABLE
+from exports.support.program import BASE_DIR
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
@@ -72,7 +72,7 @@ class Process:
         with log.open("ab") as output:
             self._child = subprocess.Popen(
                 command,
-                cwd=PROJECT,
+                cwd=BASE_DIR,
                 env=dict(environment),
                 stdout=output,
                 stderr=subprocess.STDOUT,

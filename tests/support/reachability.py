@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cache
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 
 PACKAGES = ("config", "exports", "reconciliation")
 
@@ -35,8 +35,8 @@ def read_definitions() -> dict[str, Definition]:
     """Return all definitions by dotted path."""
     definitions: dict[str, Definition] = defaultdict(Definition)
     for package in PACKAGES:
-        for file in (PROJECT / package).rglob("[!0-9]*.py"):  # without the migrations
-            module = ".".join(file.relative_to(PROJECT).with_suffix("").parts).removesuffix(".__init__")
+        for file in (BASE_DIR / package).rglob("[!0-9]*.py"):  # without the migrations
+            module = ".".join(file.relative_to(BASE_DIR).with_suffix("").parts).removesuffix(".__init__")
             _ModuleReader(module, definitions).read(ast.parse(file.read_text()))
     return dict(definitions)
 

@@ -21,10 +21,10 @@ import psutil
 from django.test import override_settings
 
 from config import startup
-from config.embedded.processes import PROJECT
 from config.processes import PROCESSES
 from exports.imports.lifecycle import cancel_import
 from exports.models import Contact, ContactImport, ExportJob, ImportMode, ImportStatus, Tenant
+from exports.support.program import BASE_DIR
 from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.contacts import get_tenant, time_import, upload, vacuum
@@ -107,7 +107,7 @@ def _measure_command(bench: Bench) -> Figure:
     for tenant in TenantFactory.create_batch(bench.rounds):
         command = [sys.executable, "manage.py", "import_contacts", str(file), "--tenant", tenant.slug]
         before = resource.getrusage(resource.RUSAGE_CHILDREN)
-        subprocess.run(command, env=environment, cwd=PROJECT, capture_output=True, check=True, timeout=60)
+        subprocess.run(command, env=environment, cwd=BASE_DIR, capture_output=True, check=True, timeout=60)
         after = resource.getrusage(resource.RUSAGE_CHILDREN)
         seconds.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
     return Figure("CPU time of a command that imports five rows", median(seconds), "s", at_most=MAX_COMMAND_SECONDS)

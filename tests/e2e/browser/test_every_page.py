@@ -11,9 +11,9 @@ from django.contrib.auth.models import User
 from django.urls import reverse
 from django.utils.text import slugify
 
-from config.embedded.processes import PROJECT
 from exports.actions import bulk_action
 from exports.models import BulkAction, Destination
+from exports.support.program import BASE_DIR
 from tests.support.browser.tab import SCHEMES, BrowserTab
 from tests.support.console.crawler import Page, list_pages, resolve_url
 from tests.support.console.page_data import PageData
@@ -23,7 +23,7 @@ from tests.support.factories import ExportFactory, ImportFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-SCREENSHOTS = PROJECT / "test-artifacts" / "screens"
+SCREENSHOTS = BASE_DIR / "test-artifacts" / "screens"
 WIDTHS = (1280, 320)
 A4_CONTENT_WIDTH = 680
 FIND_SCROLLING_LISTS = """

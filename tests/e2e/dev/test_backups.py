@@ -24,9 +24,9 @@ from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.directory import StackDirectory, find_free_port
 from config.embedded.postgres import DATABASE, Postgres
-from config.embedded.processes import PROJECT
 from config.local_installation import read_env_file
 from exports.background import broker
+from exports.support.program import BASE_DIR
 from tests.support.console.pages import text_of
 from tests.support.constants import PASSWORD
 from tests.support.dependencies import skip_or_fail
@@ -72,7 +72,7 @@ def run_shell(script: str, root: Path) -> subprocess.CompletedProcess[str]:
     environment = {"PATH": os.environ["PATH"], "ROOT": str(root), "XDG_STATE_HOME": str(root / "state")}
     command = ["/bin/sh", "-ec", script]
     return subprocess.run(
-        command, cwd=PROJECT, env=environment, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS
+        command, cwd=BASE_DIR, env=environment, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS
     )
 
 

@@ -24,8 +24,9 @@ from config.dev.demo.partners import CATALOGUE, get_account_name
 from config.dev.demo.run import Progress, prepare_directory, require_earlier_ports
 from config.dev.demo.samples import SAMPLES, find_problem
 from config.embedded.directory import StackDirectory, find_free_port, is_listening
-from config.embedded.processes import PROJECT, DevstackError, wait_until
+from config.embedded.processes import DevstackError, wait_until
 from config.local_installation import read_env_file
+from exports.support.program import BASE_DIR
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_python, run_service, wait_for
 from tests.support.plugins.servers import remove_abandoned_stacks
 from tests.support.servers.stack_process import (
@@ -49,7 +50,7 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
     for command in ("migrate", "provision_roles"):
         script = 'set -a; . "$0"; exec "$1" manage.py "$2" --check'
         words = ["/bin/sh", "-ec", script, str(directory / "env"), sys.executable, command]
-        subprocess.run(words, cwd=PROJECT, env={"PATH": os.defpath}, check=True, timeout=STOP_SECONDS)
+        subprocess.run(words, cwd=BASE_DIR, env={"PATH": os.defpath}, check=True, timeout=STOP_SECONDS)
     assert run.stop(signal.SIGINT) == 0, run.output
     assert find_processes(directory) == []
 
@@ -235,14 +236,14 @@ def assert_every_outcome(run: RunningCommand, directory: Path) -> None:
 
 def copy_project(project: Path) -> None:
     for name in ("config", "exports", "reconciliation", "templates"):
-        shutil.copytree(PROJECT / name, project / name)
-    shutil.copy(PROJECT / "manage.py", project)
+        shutil.copytree(BASE_DIR / name, project / name)
+    shutil.copy(BASE_DIR / "manage.py", project)
 
 
 def apply_first_change(project: Path) -> None:
     """Apply the steps in docs/first-change.md to a copy of the source code."""
     copy_project(project)
-    page = (PROJECT / "docs/first-change.md").read_text()
+    page = (BASE_DIR / "docs/first-change.md").read_text()
     for change in re.findall(r"^ +```diff\n(.*?)^ +```$", page, re.DOTALL | re.MULTILINE):
         subprocess.run(
             [shutil.which("git") or "git", "apply"], cwd=project, input=textwrap.dedent(change), text=True, check=True
@@ -279,10 +280,10 @@ def test_demo_verifies_the_delivered_file(
 def test_pytest_stops_servers_left_over_from_a_killed_run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     test = tmp_path / "test_kill.py"
     test.write_text("import os\n\ndef test_kill():\n    os.kill(os.getpid(), 9)\n")
-    options = ["-c", str(PROJECT / "pyproject.toml"), "-p", "no:cacheprovider"]
+    options = ["-c", str(BASE_DIR / "pyproject.toml"), "-p", "no:cacheprovider"]
     environment = {"PATH": os.defpath, "TMPDIR": str(tmp_path), "PYTHONDONTWRITEBYTECODE": "1"}
     command = [sys.executable, "-m", "pytest", *options, str(test)]
-    subprocess.run(command, cwd=PROJECT, env=environment, stdout=subprocess.DEVNULL, check=False, timeout=180)
+    subprocess.run(command, cwd=BASE_DIR, env=environment, stdout=subprocess.DEVNULL, check=False, timeout=180)
     assert find_processes(tmp_path)
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     remove_abandoned_stacks()

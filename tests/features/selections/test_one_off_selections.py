@@ -12,13 +12,13 @@ import pytest
 from django.contrib.auth.models import Group, User
 from django.utils import timezone
 
-from config.embedded.processes import PROJECT
 from exports.actions import run_schedules
 from exports.actions.create_export import Created
 from exports.contacts.fields import get_fields
 from exports.files.selections import ERASED, MAX_LISTED_CONTACTS, SEQUENTIAL
 from exports.models import ExportJob, ExportRejection, Schedule, Selection
 from exports.states import Status
+from exports.support.program import BASE_DIR
 from tests.support import decisions
 from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
@@ -209,7 +209,7 @@ def test_scheduled_export_is_empty_after_its_contacts_are_deleted(
 
 def test_integration_guide_has_a_working_selection_example(german_partner: GermanPartner) -> None:
     (example,) = (
-        block for block in find_code_blocks(PROJECT / "docs/reference/api.md", "json") if '"selection"' in block
+        block for block in find_code_blocks(BASE_DIR / "docs/reference/api.md", "json") if '"selection"' in block
     )
 
     assert german_partner.receive(german_partner.create(**json.loads(example))) == ["ann"]

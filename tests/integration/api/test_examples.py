@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from config.embedded.processes import PROJECT
 from exports.api.serializers import DESTINATION_ID, EXPORT_ID
 from exports.models import ClientScope, ExportJob
 from exports.states import Status
+from exports.support.program import BASE_DIR
 from tests.support.browser.live_server import run_live_server
 from tests.support.dependencies import require_program
 from tests.support.docs.pages import find_code_blocks
@@ -98,7 +98,7 @@ def test_documented_shell_examples_create_read_and_cancel_an_export(
 ) -> None:
     require_program("curl")
     settings.MIDDLEWARE = ["tests.support.browser.live_server.ApiRoleMiddleware", *settings.MIDDLEWARE]
-    lines = "".join(find_code_blocks(PROJECT / "docs/guides/call-the-api.md", "sh"))
+    lines = "".join(find_code_blocks(BASE_DIR / "docs/guides/call-the-api.md", "sh"))
     with run_live_server() as address:
         variables = {"ADDRESS": address, "TOKEN": api_client.token, "DESTINATION": str(destination.id), "NO_PROXY": "*"}
         done = subprocess.run(

@@ -8,7 +8,7 @@ import pytest
 
 from config.cli import SCRIPTED_COMMANDS
 from config.dev.stack import Stack
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 from tests.support.constants import ALIASES
 from tests.support.processes import worker_environment
 
@@ -27,7 +27,9 @@ print(*sys.modules)
 def test_scripted_commands_load_neither_the_console_nor_the_api(stack: Stack, spool: Path) -> None:
     environment = worker_environment(stack.broker.url(), spool, "api")
     command = [sys.executable, "-c", PRINT_MODULES]
-    done = subprocess.run(command, env=environment, cwd=PROJECT, capture_output=True, text=True, check=True, timeout=60)
+    done = subprocess.run(
+        command, env=environment, cwd=BASE_DIR, capture_output=True, text=True, check=True, timeout=60
+    )
 
     modules = set(done.stdout.split())
     assert {f"exports.management.commands.{name}" for name in SCRIPTED_COMMANDS} <= modules

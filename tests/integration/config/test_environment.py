@@ -17,10 +17,10 @@ from django.core.mail import send_mail
 from config.cache import SharedCache
 from config.dev.demo.receivers import MailServer
 from config.dev.stack import Stack
-from config.embedded.processes import PROJECT
 from config.env import read_environment
 from config.service_urls import mail_options
 from exports.background.broker import is_broker_ready
+from exports.support.program import BASE_DIR
 from tests.support.installation import manage, run_python
 from tests.support.servers.tls import make_certificate, make_private_certificates, terminate_tls
 
@@ -98,10 +98,10 @@ def test_make_clean_preserves_the_data_of_a_local_installation(tmp_path: Path, a
     kept = [tmp_path / "run-data" / name for name in ("passwords-and-ports.json", "settings.env")]
     for file in kept:
         file.write_text("{}")
-    shutil.copy(PROJECT / "Makefile", tmp_path)
+    shutil.copy(BASE_DIR / "Makefile", tmp_path)
 
     command = ["make", "clean", f"PYTHON={sys.executable}", *arguments]
-    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(PROJECT)}
+    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(BASE_DIR)}
     result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, check=False, timeout=60)
 
     assert all(file.exists() for file in kept)
@@ -113,9 +113,9 @@ def test_make_clean_deletes_demo_data_without_a_virtual_environment(tmp_path: Pa
         (tmp_path / name).mkdir()
     (tmp_path / "demo-data/passwords-and-ports.json").write_text("{}")
     (tmp_path / "requirements/install.sh").write_text(f'ln -s "{sys.prefix}" .venv')  # Saves the downloads.
-    shutil.copy(PROJECT / "Makefile", tmp_path)
+    shutil.copy(BASE_DIR / "Makefile", tmp_path)
 
-    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(PROJECT)}
+    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(BASE_DIR)}
     command = ["make", "clean"]
     subprocess.run(command, cwd=tmp_path, env=environment, check=True, timeout=60)
 

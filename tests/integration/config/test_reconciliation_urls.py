@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 
 PRINT_URL_NAMES = """
 import django; django.setup()
@@ -21,7 +21,7 @@ def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: b
     if not has_role:
         del environment["RECONCILIATION_DATABASE_URL"]
     command = [sys.executable, "-c", PRINT_URL_NAMES]
-    root = PROJECT
+    root = BASE_DIR
     done = subprocess.run(command, env=environment, cwd=root, capture_output=True, text=True, check=True, timeout=60)
 
     names = {name.removeprefix("exports_exportjob_") for name in done.stdout.split()}

@@ -16,11 +16,11 @@ from config import startup
 from config.cli import load_application
 from config.dev.stack import Stack
 from config.embedded.directory import find_free_port
-from config.embedded.processes import PROJECT
 from config.processes import EXIT_MISCONFIGURED
 from exports import __version__
 from exports.compat.connection_params import get_connection_params
 from exports.database.schema import find_mismatch
+from exports.support.program import BASE_DIR
 from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
 from tests.support.installation import manage, run_python
@@ -28,7 +28,7 @@ from tests.support.processes import worker_environment
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-LATEST = max(file.stem for file in (PROJECT / "exports/migrations").glob("0*.py"))
+LATEST = max(file.stem for file in (BASE_DIR / "exports/migrations").glob("0*.py"))
 NEWER = "Install the newer release again, or restore a backup"
 OLDER = "Make a backup, stop all processes, and run `manage.py setup`."
 

@@ -5,12 +5,12 @@ import re
 import subprocess
 from pathlib import Path
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 from tests.support.dependencies import require_program
 from tests.support.docs.pages import get_example
 from tests.support.installation import write_command
 
-UNIT = PROJECT / "deploy/contact-exports.service"
+UNIT = BASE_DIR / "deploy/contact-exports.service"
 
 
 def test_systemd_unit_file_is_valid(tmp_path: Path) -> None:

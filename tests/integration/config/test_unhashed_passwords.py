@@ -11,8 +11,8 @@ import psycopg
 import pytest
 
 from config.dev.stack import Stack
-from config.embedded.processes import PROJECT
 from exports.states import Role
+from exports.support.program import BASE_DIR
 from tests.support.dependencies import require_program
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_python
 from tests.support.servers.clusters import require_conda_postgres
@@ -33,7 +33,7 @@ ssl_key_file = 'server.pem'
 
 
 def compile_module(programs: Path, directory: Path) -> Path:
-    source = PROJECT / "tests/support/servers/refuse_hashes.c"
+    source = BASE_DIR / "tests/support/servers/refuse_hashes.c"
     module = directory / "refuse_hashes.so"
     (directory / "xlocale.h").touch()  # conda-forge builds with an old glibc, which still had this header.
     headers = [f"-I{programs.parent}/include/server", f"-I{directory}"]

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from config.embedded.processes import PROJECT
 from exports.contacts.store import changing_contacts
 from exports.imports.runner import import_file
 from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tenant
+from exports.support.program import BASE_DIR
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import ApiTestClient, ApiTestClientFactory, ContactFactory, ImportFactory, TenantFactory
@@ -217,7 +217,7 @@ def test_contacts_guide_has_working_shell_examples(
         "IMPORT_ID": str(uuid.uuid4()),
     }
 
-    for example in find_code_blocks(PROJECT / "docs/reference/contacts.md", "bash"):
+    for example in find_code_blocks(BASE_DIR / "docs/reference/contacts.md", "bash"):
         subprocess.run(["/bin/sh", "-ec", example], cwd=tmp_path, env=environment, check=True, timeout=60)
     run_imports()
 

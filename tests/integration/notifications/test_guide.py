@@ -12,11 +12,11 @@ import pytest
 from standardwebhooks import WebhookVerificationError
 
 from config.dev.demo.receivers import WebhookReceiver
-from config.embedded.processes import PROJECT
 from exports.models import Destination, ExportJob, Tenant
 from exports.notifications import sending
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import issue_secret
+from exports.support.program import BASE_DIR
 from tests.support import situations
 from tests.support.constants import ALIASES
 from tests.support.docs.pages import find_code_blocks, get_example
@@ -27,7 +27,7 @@ from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 SECRET = "whsec_c2VjcmV0IHdpdGggYSBudWxsIABieXRl"
-SEND_TEST, READ_FEED = find_code_blocks(PROJECT / "docs/guides/call-the-api.md", "bash")
+SEND_TEST, READ_FEED = find_code_blocks(BASE_DIR / "docs/guides/call-the-api.md", "bash")
 
 
 def run(script: str, **variables: str) -> str:

@@ -20,13 +20,13 @@ import pytest
 from django.utils import timezone
 
 from config.dev.demo.receivers import WebhookReceiver
-from config.embedded.processes import PROJECT
 from exports.feed_kinds import FeedKind
 from exports.models import Channel, FeedEvent, Subscription, SubscriptionSecret
 from exports.notifications import connections as receivers
 from exports.notifications.retries import MAX_RETRY_PERIOD
 from exports.notifications.sending import send_next
 from exports.notifications.subscribe import issue_secret, redeliver
+from exports.support.program import BASE_DIR
 from tests.support.factories import DestinationFactory, ExportFactory, FeedEventFactory, SubscriptionFactory
 from tests.support.processes import worker_environment
 from tests.support.roles import run_as
@@ -411,7 +411,7 @@ def test_webhook_is_resent_if_the_sender_crashes_before_recording_success(
     environment["EXPORT_FAILPOINTS"] = "notification.before=kill"
     done = subprocess.run(
         [sys.executable, "manage.py", "shell", "--no-imports", "-c", SENDER],
-        cwd=PROJECT,
+        cwd=BASE_DIR,
         env=environment,
         capture_output=True,
         text=True,

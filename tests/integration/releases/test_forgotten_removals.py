@@ -4,9 +4,9 @@ import pytest
 from django.db import connection
 
 from config.dev.partner import PartnerAccount
-from config.embedded.processes import PROJECT
 from exports.models import DeltaFile, DeltaRow
 from exports.queries.deltas import ListRepair, choose_list_repair
+from exports.support.program import BASE_DIR
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.deltas import DELTA_TERMS, PEOPLE, read_changes
@@ -16,7 +16,7 @@ from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-MIGRATION = PROJECT / "exports/migrations/0031_recalled_deltas.sql"
+MIGRATION = BASE_DIR / "exports/migrations/0031_recalled_deltas.sql"
 
 
 def test_upgrade_flags_the_files_that_lack_a_removal(partner: PartnerAccount, local_worker: LocalWorker) -> None:

@@ -11,12 +11,12 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from config.embedded.processes import PROJECT
 from exports.background.backlogs import get_time_until_due
 from exports.choices import HoldCause
 from exports.models import ExportJob, Hold, OutboxMessage
 from exports.queue import holds
 from exports.states import EventKind, Status
+from exports.support.program import BASE_DIR
 from exports.worker import threads
 from exports.worker.runner import run_wake_up
 from reconciliation import recovery
@@ -72,7 +72,7 @@ def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_wo
     assert len(list((tmp_path / "paused").iterdir())) == 36 * 4
     assert (
         f"additional worker {neighbours.WORKER_CONNECTIONS},"
-        in (PROJECT / "docs/reference/installation.md").read_text()
+        in (BASE_DIR / "docs/reference/installation.md").read_text()
     )
     assert 0 < peak.connections <= neighbours.WORKER_CONNECTIONS
 

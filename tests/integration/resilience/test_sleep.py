@@ -8,8 +8,8 @@ import pytest
 from django.db.models import F
 
 from config.dev.stack import Stack
-from config.embedded.processes import PROJECT
 from exports.models import BackgroundJob
+from exports.support.program import BASE_DIR
 from tests.support.clock import Clock
 from tests.support.constants import ALIASES
 from tests.support.installation import run_service
@@ -34,7 +34,7 @@ def test_retention_runs_when_the_machine_wakes(stack: Stack, spool: Path, tmp_pa
     # `serve` drops the clock's variables from its environment. libfaketime then reads this file in HOME.
     clock = Clock(tmp_path / ".faketimerc")
     environment = worker_environment(stack.broker.url(), spool, "retention") | clock.variables
-    environment |= {"HOME": str(tmp_path), "PYTHONPATH": str(PROJECT / "tests/support/machines/clock")}
+    environment |= {"HOME": str(tmp_path), "PYTHONPATH": str(BASE_DIR / "tests/support/machines/clock")}
     with run_service([sys.executable, "manage.py", *command.split()], environment, tmp_path / "log") as service:
         service.wait_for("tables_pruned")
         service.until(is_retention_up)

@@ -9,7 +9,6 @@ from urllib.parse import parse_qs
 
 import pytest
 
-from config.embedded.processes import PROJECT
 from exports.choices import HoldCause
 from exports.contracts.connection_report import ConnectionReport
 from exports.models import FeedEvent, Hold
@@ -17,6 +16,7 @@ from exports.models.base import ClockTimestamp
 from exports.states import Status
 from exports.support import http_client
 from exports.support.network import OutboundConnection
+from exports.support.program import BASE_DIR
 from exports.transports.s3 import bucket
 from exports.transports.s3.credentials import AccessKey
 from tests.support.factories import ContractFactory
@@ -80,7 +80,7 @@ def test_botocore_is_imported_only_when_a_bucket_is_used() -> None:
         "sys.exit('botocore' in sys.modules)"
     )
 
-    assert subprocess.run([sys.executable, "-c", code], cwd=PROJECT, check=False, timeout=60).returncode == 0
+    assert subprocess.run([sys.executable, "-c", code], cwd=BASE_DIR, check=False, timeout=60).returncode == 0
 
 
 @ONLY_MOTO

@@ -9,7 +9,6 @@ from datetime import timedelta
 from typing import get_args
 from uuid import uuid4
 
-from config.embedded.processes import PROJECT
 from exports.choices import AUTOMATIC_HOLDS, FieldRole, FieldType
 from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.delivery.evidence import Evidence, NotPublishedReason
@@ -18,12 +17,13 @@ from exports.files.contact_set import PART_SIZE, ContactSet
 from exports.files.counts import BuildCounts
 from exports.privacy.processing import COMMIT_MARGIN
 from exports.states import TERMINAL, Status
+from exports.support.program import BASE_DIR
 from tests.support.database.guards import Sandbox
 
 SOURCES = {
     file: file.read_text(encoding="utf-8")
     for package in ("exports", "reconciliation")
-    for file in (PROJECT / package).rglob("*.*")
+    for file in (BASE_DIR / package).rglob("*.*")
     if file.suffix in {".py", ".sql"} and "migrations" not in file.parts
 }
 SQL_FILES = {file.stem: text for file, text in SOURCES.items() if file.suffix == ".sql"}

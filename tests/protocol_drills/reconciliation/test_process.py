@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from config.dev.stack import Stack
-from config.embedded.processes import PROJECT
 from exports.contracts.connection_report import ConnectionReport
 from exports.models import ConnectionTest, Destination, DestinationContract
+from exports.support.program import BASE_DIR
 from tests.support.constants import ALIASES
 from tests.support.factories import ConnectionTestFactory, ExportFactory
 from tests.support.processes import Process, worker_environment
@@ -48,7 +48,7 @@ def test_partner_worker_runs_connection_tests_without_celery_beat(
 def test_poll_partners_command_works_without_a_worker(environment: dict[str, str], reachable: Destination) -> None:
     ExportFactory.create(destination=reachable, completed=True)
     command = [sys.executable, "manage.py", "poll_partners", "--once"]
-    subprocess.run(command, cwd=PROJECT, env=environment, check=True, timeout=60)
+    subprocess.run(command, cwd=BASE_DIR, env=environment, check=True, timeout=60)
 
     reachable.refresh_from_db()
     assert reachable.polled_at is not None

@@ -1,10 +1,10 @@
 """Reads and uses a page as a clerk does."""
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 from tests.support.browser.tab import BrowserTab
 from tests.support.console.text_rules import find_protocol_terms
 
-PICTURES = PROJECT / "test-artifacts" / "clerk"
+PICTURES = BASE_DIR / "test-artifacts" / "clerk"
 
 
 def look(tab: BrowserTab, name: str, *sentences: str) -> None:

@@ -15,7 +15,7 @@ import psycopg
 from psycopg import sql
 from psycopg.conninfo import make_conninfo
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -54,7 +54,7 @@ def manage(scratch: ScratchDatabase, *command: str, **changes: str) -> str:
     """Run a management command against a temporary database, assert that it succeeds, and return its output."""
     done = subprocess.run(
         [sys.executable, "manage.py", *command],
-        cwd=PROJECT,
+        cwd=BASE_DIR,
         env=scratch.environment | changes,
         capture_output=True,
         text=True,

@@ -11,12 +11,12 @@ from itertools import pairwise
 
 import yaml
 
-from config.embedded.processes import PROJECT
 from config.env import VARIABLES, Environment
 from config.processes import PROCESSES
 from exports.conf import ExportSettings
 from exports.delivery.proof_rules import RULES, UNPROVEN
 from exports.feed_kinds import FeedKind
+from exports.support.program import BASE_DIR
 from tests.support.docs.pages import DOCS, format_table, replace_block
 
 UNSTABLE_SETTINGS = {
@@ -92,7 +92,7 @@ def render_processes() -> str:
 
 def render_stable_metrics() -> str:
     """Return the list of the metrics that the shipped alerts use."""
-    groups = yaml.safe_load((PROJECT / "deploy/alerts.yml").read_text())["groups"]
+    groups = yaml.safe_load((BASE_DIR / "deploy/alerts.yml").read_text())["groups"]
     expressions = " ".join(rule["expr"] for group in groups for rule in group["rules"])
     return _join_sorted(f"`{name}`" for name in set(re.findall(r"exports_\w+", expressions)))
 

@@ -4,10 +4,10 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 
-DOCS = PROJECT / "docs"
-PAGES = [PROJECT / "README.md", PROJECT / "CONTRIBUTING.md", PROJECT / "SECURITY.md", *sorted(DOCS.rglob("*.md"))]
+DOCS = BASE_DIR / "docs"
+PAGES = [BASE_DIR / "README.md", BASE_DIR / "CONTRIBUTING.md", BASE_DIR / "SECURITY.md", *sorted(DOCS.rglob("*.md"))]
 _CODE_BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 _COMMAND = re.compile(r"(?:manage\.py|(?<!runpip )contact-exports) ([a-z][^`\n#)]*)")
 

@@ -7,7 +7,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -24,7 +24,7 @@ def all_points() -> frozenset[str]:
 
 def _sources() -> Iterator[Path]:
     for package in PACKAGES:
-        yield from sorted((PROJECT / package).rglob("*.py"))
+        yield from sorted((BASE_DIR / package).rglob("*.py"))
 
 
 def _points_of(tree: ast.Module) -> Iterator[str]:

@@ -19,8 +19,9 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack, make_environment
-from config.embedded.processes import PROJECT, DevstackError
+from config.embedded.processes import DevstackError
 from config.env import VARIABLES
+from exports.support.program import BASE_DIR
 from tests.support.servers.postgres import NON_DURABLE_OPTIONS
 from tests.support.servers.template import start_migrated
 
@@ -53,7 +54,7 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> Iterator[None]
 
 
 def _are_unit_tests(paths: list[str]) -> bool:
-    return bool(paths) and all(Path(path).resolve().is_relative_to(PROJECT / "tests/unit") for path in paths)
+    return bool(paths) and all(Path(path).resolve().is_relative_to(BASE_DIR / "tests/unit") for path in paths)
 
 
 def start_servers(config: pytest.Config) -> None:

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 
 SUMMARY_COUNTS = pytest.StashKey[list[dict[str, int]]]()
 """The pytest stash key for the counters that are printed after a test run.
@@ -56,7 +56,7 @@ def _print_skips(terminalreporter: Any) -> None:
         return
     terminalreporter.section("skipped tests")
     reasons = Counter(report.longrepr[2].removeprefix("Skipped: ") for report in skipped)
-    lines = (PROJECT / "tests/optional-programs.txt").read_text(encoding="utf-8").splitlines()
+    lines = (BASE_DIR / "tests/optional-programs.txt").read_text(encoding="utf-8").splitlines()
     packages = dict(line.split(": ") for line in lines if not line.startswith("#"))
     missing = {name: count for name in packages if (count := reasons.pop(f"{name} is not installed", 0))}
     if missing:

@@ -18,12 +18,12 @@ from psycopg.conninfo import make_conninfo
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from config.embedded.processes import PROJECT
 from exports.contracts.versions import forget_contracts
+from exports.support.program import BASE_DIR
 from tests.support.database.scratch import ScratchDatabase, scratch_database
 from tests.support.servers.clusters import run_program
 
-RELEASES = PROJECT / "tests" / "releases"
+RELEASES = BASE_DIR / "tests" / "releases"
 CHECKSUMS = RELEASES / "migrations.sha256"
 
 CREDENTIAL_KEY = base64.urlsafe_b64encode(b"not a secret".ljust(32)).decode()
@@ -121,8 +121,8 @@ def _move(text: str, old: PartnerAccount, new: PartnerAccount) -> str:
 
 def list_checksums() -> list[str]:
     """Return a line in the format of `sha256sum` for each file of a migration."""
-    files = sorted(PROJECT.glob("*/migrations/[0-9]*"))
-    return [f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.relative_to(PROJECT)}" for file in files]
+    files = sorted(BASE_DIR.glob("*/migrations/[0-9]*"))
+    return [f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.relative_to(BASE_DIR)}" for file in files]
 
 
 def find_changed_migrations() -> list[str]:

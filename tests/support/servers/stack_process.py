@@ -18,7 +18,8 @@ import psutil
 
 from config.dev.stack import Stack
 from config.embedded.builds import SOURCE_VARIABLE
-from config.embedded.processes import PROJECT, DevstackError, ShutdownRequestedError, can_run, handle_stop_signals
+from config.embedded.processes import DevstackError, ShutdownRequestedError, can_run, handle_stop_signals
+from exports.support.program import BASE_DIR
 
 SERVERS = ("-m", "tests.support.servers.stack_process")
 READY_SECONDS = 180  # a start takes seconds; the machine may be very busy
@@ -30,7 +31,7 @@ SAME_SERVERS = {SOURCE_VARIABLE: os.environ.get(SOURCE_VARIABLE, "")}
 class RunningCommand:
     """A Python child process that runs with a minimal environment. Its output is captured."""
 
-    def __init__(self, *command: str | Path, account: dict[str, Any] | None = None, project: Path = PROJECT) -> None:
+    def __init__(self, *command: str | Path, account: dict[str, Any] | None = None, project: Path = BASE_DIR) -> None:
         python = [*_get_account_prefix(account), sys.executable]
         environment = {"PATH": os.defpath, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUNBUFFERED": "1"}
         self.process = subprocess.Popen(

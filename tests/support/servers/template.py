@@ -15,12 +15,13 @@ import psycopg
 
 from config.dev.stack import Stack
 from config.embedded.postgres import ADMIN, get_server_account
-from config.embedded.processes import PROJECT, write_private
+from config.embedded.processes import write_private
 from exports.states import Role
+from exports.support.program import BASE_DIR
 
 TEST_DATABASE = "test_exports"
 
-_CACHE = PROJECT / ".pytest_cache/cluster"
+_CACHE = BASE_DIR / ".pytest_cache/cluster"
 _DEFINING_FILES = (
     "exports/migrations/*.*",
     "exports/database/provisioning.py",
@@ -48,7 +49,7 @@ def _make_fingerprint(stack: Stack) -> str:
     server = stack.postgres.programs / "postgres"
     digest = hashlib.sha256(f"{server} {server.stat().st_mtime}".encode())
     for pattern in _DEFINING_FILES:
-        for file in sorted(PROJECT.glob(pattern)):
+        for file in sorted(BASE_DIR.glob(pattern)):
             digest.update(file.name.encode() + file.read_bytes())
     return digest.hexdigest()[:16]
 

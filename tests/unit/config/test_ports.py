@@ -8,7 +8,8 @@ import pytest
 
 from config.embedded import directory
 from config.embedded.directory import LOOPBACK, find_free_port
-from config.embedded.processes import PROJECT, DevstackError
+from config.embedded.processes import DevstackError
+from exports.support.program import BASE_DIR
 
 
 def test_port_is_reserved_against_other_processes_before_its_server_starts() -> None:
@@ -16,7 +17,7 @@ def test_port_is_reserved_against_other_processes_before_its_server_starts() -> 
     script = f"from config.embedded import directory; directory.SERVER_PORTS = [{port}]; directory.find_free_port()"
 
     other = subprocess.run(
-        [sys.executable, "-c", script], cwd=PROJECT, capture_output=True, text=True, check=False, timeout=60
+        [sys.executable, "-c", script], cwd=BASE_DIR, capture_output=True, text=True, check=False, timeout=60
     )
 
     assert f"No port of [{port}] is free" in other.stderr

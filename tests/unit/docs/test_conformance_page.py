@@ -5,7 +5,7 @@ The paths of its code are checked with those of all other pages, in test_documen
 
 import re
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 from tests.support.docs.pages import DOCS
 
 PAGE = (DOCS / "conformance.md").read_text()
@@ -36,7 +36,7 @@ def test_every_cited_test_exists_in_its_file() -> None:
     cited = find_cited_tests(PAGE)
 
     assert [name for _, name in cited] == re.findall(r"`(test_\w+)`", PAGE), "a test is cited without its file"
-    assert [(file, name) for file, name in cited if f"\ndef {name}(" not in (PROJECT / file).read_text()] == []
+    assert [(file, name) for file, name in cited if f"\ndef {name}(" not in (BASE_DIR / file).read_text()] == []
 
 
 def test_make_test_covers_every_item_of_the_reference() -> None:

@@ -9,16 +9,16 @@ from pathlib import Path
 import pytest
 import yaml
 
-from config.embedded.processes import PROJECT
 from config.env import VARIABLES
 from config.local_installation import read_env_file
 from config.process_group import EXIT_TIMEOUT_SECONDS
 from exports import metrics
 from exports.conf import ExportSettings
 from exports.operations.prometheus import GAUGES
+from exports.support.program import BASE_DIR
 from tests.support.constants import IMAGE_POSTGRES_MAJOR
 
-DEPLOY = PROJECT / "deploy"
+DEPLOY = BASE_DIR / "deploy"
 COMPOSE = yaml.safe_load((DEPLOY / "compose.yml").read_text())
 RULES = [rule for group in yaml.safe_load((DEPLOY / "alerts.yml").read_text())["groups"] for rule in group["rules"]]
 APP = COMPOSE["services"]["app"]
@@ -94,7 +94,7 @@ def test_alerts_use_only_existing_metrics() -> None:
 
 
 def test_each_alert_links_to_its_runbook_section() -> None:
-    sections = re.findall(r"^### (\w+)$", (PROJECT / "docs/runbook.md").read_text(), re.MULTILINE)
+    sections = re.findall(r"^### (\w+)$", (BASE_DIR / "docs/runbook.md").read_text(), re.MULTILINE)
     assert sections == [rule["alert"] for rule in RULES]
     links = [rule["annotations"]["runbook"] for rule in RULES]
     assert links == [f"docs/runbook.md#{section.lower()}" for section in sections]

@@ -8,7 +8,6 @@ import pytest
 from django.apps import apps
 from django.core.management import get_commands, load_command_class
 
-from config.embedded.processes import PROJECT
 from config.env import VARIABLES
 from exports.access import GROUPS
 from exports.actions.partner_format import ScheduleTerms
@@ -21,12 +20,13 @@ from exports.contracts.selection import Column
 from exports.models import ClientScope
 from exports.operations.prometheus import GAUGES
 from exports.states import TRANSITIONS, CancellationOutcome, FailureReason, Status
+from exports.support.program import BASE_DIR
 from exports.transports.s3.terms import S3Terms
 from exports.transports.sftp.terms import SftpTerms
 from tests.support.docs.generated import TABLES, update_tables
 from tests.support.docs.pages import DOCS, PAGES, find_commands, find_inline_code, get_example
 
-for_each_page = pytest.mark.parametrize("page", PAGES, ids=[str(page.relative_to(PROJECT)) for page in PAGES])
+for_each_page = pytest.mark.parametrize("page", PAGES, ids=[str(page.relative_to(BASE_DIR)) for page in PAGES])
 PATH_SUFFIXES = (".py", ".md", ".sql", ".yml", ".in", ".txt", ".service", "Dockerfile", "/")
 
 
@@ -52,7 +52,7 @@ def test_relative_links_point_to_existing_files(page: Path) -> None:
 def test_documentation_mentions_only_existing_paths(page: Path) -> None:
     paths = [code for code in find_inline_code(page) if re.fullmatch(r"[\w.-]+/[\w./-]*", code)]
 
-    assert [path for path in paths if path.endswith(PATH_SUFFIXES) and not (PROJECT / path).exists()] == []
+    assert [path for path in paths if path.endswith(PATH_SUFFIXES) and not (BASE_DIR / path).exists()] == []
 
 
 @for_each_page
@@ -117,7 +117,7 @@ def test_partner_reference_lists_every_comparison_and_format(codes: type[StrEnum
 
 
 def test_guides_use_the_words_of_the_console() -> None:
-    navigation = (PROJECT / "mkdocs.yml").read_text()
+    navigation = (BASE_DIR / "mkdocs.yml").read_text()
     guides = re.findall(r"\S+\.md", navigation.partition("- Guides:")[2].partition("- Operation:")[0])
     prose = {name: re.sub(r"```.*?```|`[^`]*`", "", (DOCS / name).read_text(), flags=re.DOTALL) for name in guides}
 
@@ -133,4 +133,4 @@ def test_feature_table_lists_every_table_and_only_existing_tests() -> None:
     tables = {model._meta.db_table for model in apps.get_app_config("exports").get_models()}
 
     assert {table for table in tables if f"`{table}`" not in text} == set()
-    assert {name for name in tests if not any(PROJECT.glob(f"tests/*/{name}/test_*.py"))} == set()
+    assert {name for name in tests if not any(BASE_DIR.glob(f"tests/*/{name}/test_*.py"))} == set()

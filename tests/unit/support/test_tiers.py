@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ET
 
 import pytest
 
-from config.embedded.processes import PROJECT
+from exports.support.program import BASE_DIR
 from tests.support.tiers import read_folders
 
 CASES = {
@@ -35,7 +35,7 @@ def failures(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     options = ["--disable-plugin-autoload", "-p", "tests.support.plugins.tiers", "--import-mode=importlib"]
     options += ["--continue-on-collection-errors", f"--junitxml={project}/report.xml", "-o", "junit_family=xunit1"]
     command = [sys.executable, "-m", "pytest", *options, str(project / "fast"), str(project / "slow")]
-    subprocess.run(command, cwd=PROJECT, capture_output=True, check=False, timeout=60)
+    subprocess.run(command, cwd=BASE_DIR, capture_output=True, check=False, timeout=60)
 
     cases = ET.parse(project / "report.xml").findall(".//testcase")  # noqa: S314 - pytest wrote it
     assert len(cases) == 2 * len(CASES)
@@ -51,8 +51,8 @@ def test_failure_says_where_the_test_belongs(failures: dict[str, str]) -> None:
 
 
 def test_ci_runs_every_folder() -> None:
-    folders = {file.relative_to(PROJECT).parts[1] for file in PROJECT.glob("tests/**/test_*.py")}
-    (command,) = re.findall(r'make test-all ARGS="(.*)"', (PROJECT / ".ci/run").read_text())
-    in_ci = {*read_folders(PROJECT), *(PROJECT / argument for argument in command.split())}
+    folders = {file.relative_to(BASE_DIR).parts[1] for file in BASE_DIR.glob("tests/**/test_*.py")}
+    (command,) = re.findall(r'make test-all ARGS="(.*)"', (BASE_DIR / ".ci/run").read_text())
+    in_ci = {*read_folders(BASE_DIR), *(BASE_DIR / argument for argument in command.split())}
 
-    assert {PROJECT / "tests" / folder for folder in folders} <= in_ci
+    assert {BASE_DIR / "tests" / folder for folder in folders} <= in_ci
