@@ -14,7 +14,7 @@ from exports.choices import DateOrder, FieldType
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import find_emails
 from exports.contacts.normalization import normalize_country, normalize_date
-from exports.contacts.phones import find_phones
+from exports.contacts.phones import find_phones, looks_national
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
@@ -79,6 +79,7 @@ class IdentifierImporter(Importer):
     deletion_effect: str
     """What the importer does with the rows that a change list marks as deletions, as a sentence."""
     _partly_unusable = 0
+    _without_country = 0
 
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
         if file is None:
@@ -180,6 +181,8 @@ class IdentifierImporter(Importer):
             batch = _keep_literal(batch, report)
             if len(indexes_by_part["phone"]) > 1:
                 self._check_each_phone(batch, report)
+            if phones and "" in country_codes:
+                self._without_country += sum(_needs_country(row) for _, row in batch)
 
             if indexes_by_part[CHANGE]:
                 words = _join_cells(rows, indexes_by_part[CHANGE][:1])
@@ -231,6 +234,11 @@ class IdentifierImporter(Importer):
         if 100 * self._partly_unusable > MAX_UNREADABLE_PERCENT * self.rows_read:
             summary = f"{self._partly_unusable:,} of {self.rows_read:,} rows have a phone number that cannot be used."
             report.risks.append(Risk(summary, "Are these the right columns?"))
+        if self._without_country:
+            summary = f"Rows that have only a phone number without a country code: {self._without_country:,}."
+            report.risks.append(
+                Risk(summary, "They find nobody. Choose a default country, or add a column of countries.")
+            )
         count = report.counts["unreadable"]
         total = max(self.rows_read, count)
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
@@ -287,6 +295,12 @@ def list_phones(row: Subject) -> list[str]:
 
 def phone_lacks_country(row: Subject) -> bool:
     return not row.country and not row.phone.startswith("+")
+
+
+def _needs_country(row: Subject) -> bool:
+    """Return whether a row could identify someone if only its country were known."""
+    has_other_identifier = any(getattr(row, part) for part in IDENTIFYING_PARTS - {"phone"})
+    return not row.country and looks_national(row.phone) and not has_other_identifier
 
 
 def describe_invalid_phone(row: Subject) -> str:

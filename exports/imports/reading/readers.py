@@ -200,8 +200,6 @@ class WorkbookReader(Reader):
             yield from batched(self._read_rows(messages))
 
     def ask(self) -> None:
-        if not self._answers.needs_every_row:
-            return
         if self._other_sheets and not self._answers.allows_omissions(Question.OTHER_SHEETS):
             summary = f"Only the first visible sheet is read, but the workbook also has {self._other_sheets}."
             note = "People who are only on those would still be exported. To import them, copy all rows to one sheet."
@@ -222,8 +220,8 @@ class WorkbookReader(Reader):
                 case ["row" | "hidden", line, cells, percent]:
                     self._percent = percent
                     yield line, list(map(_format_cell, cells))
-                # Whoever names a sheet means to leave the others.
-                case ["other_sheets", description, names] if not self._settings.sheet:
+                # Whoever names a sheet means to leave the others. Contacts on those are never imported, nor sent.
+                case ["other_sheets", description, names] if self._answers.needs_every_row and not self._settings.sheet:
                     self._other_sheets = description
                     for name in names:
                         self._answers.omit(Question.OTHER_SHEETS, name)

@@ -311,6 +311,35 @@ def test_list_with_hidden_rows_holds_exports_until_it_is_answered(
     assert list(shop.read_files().values()) == [b"external_id\n" + sent]
 
 
+@pytest.mark.parametrize(("choice", "kept"), [("read", {"ann", "bo", "cy"}), ("skip", {"ann"})])
+def test_filter_that_was_left_on_deletes_no_contact_unasked(tenant: Tenant, choice: str, kept: set[str]) -> None:
+    import_text(tenant, "external_id\nann\nbo\n")
+    filtered = make_workbook(["ann"], hidden="bo", elsewhere="notes")
+
+    assert "Hidden or filtered rows: 1" in wait(tenant, filtered, "--full", "--confirm")
+    assert read_values(tenant, "email").keys() == {"ann", "bo"}
+
+    import_text(tenant, filtered, "--full", "--confirm", f"--answer=hidden_rows={choice}")
+    import_text(tenant, make_workbook(["ann"], hidden="cy"))
+    assert read_values(tenant, "email").keys() == kept
+
+
+@pytest.mark.parametrize("command", [("import_objections",), ("import_list", "--list=Stop")], ids=itemgetter(0))
+def test_one_number_without_any_country_waits_for_one(tenant: Tenant, command: tuple[str]) -> None:
+    ListFactory.create(tenant=tenant, name="Stop", kind="phone")
+    name, *arguments = command
+    usable = "phone\nunknown\n" + "".join(f"+4420794600{number}\n" for number in range(10, 40))
+    import_text(tenant, usable, *arguments, command=name)
+
+    wait(tenant, usable + "020 7946 0958\n", *arguments, command=name)
+
+    assert "only a phone number without a country code: 1." in str(get_latest().risks[0])
+    assert get_latest().holds_exports
+    assert "1 added" in import_text(
+        tenant, usable + "020 7946 0958\n", *arguments, "--default-country=GB", command=name
+    )
+
+
 def test_objections_on_another_sheet_wait_and_are_never_read_unasked(tenant: Tenant) -> None:
     content = make_workbook(["ann"], elsewhere="bo")
 

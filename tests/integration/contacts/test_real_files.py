@@ -61,7 +61,7 @@ def test_hidden_sheets_and_rows_are_not_imported_but_reported(tenant: Tenant) ->
     workbook["Old"].sheet_state = "hidden"
     workbook["Current"].row_dimensions[3].hidden = True
 
-    output = import_text(tenant, save(workbook))
+    output = import_text(tenant, save(workbook), "--answer=hidden_rows=skip")
 
     assert read_values(tenant, "email").keys() == {"b", "d"}
     assert "The sheet “Current” was read. Not read: “Old”." in output
