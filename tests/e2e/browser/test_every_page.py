@@ -88,6 +88,7 @@ def test_main_pages_pass_accessibility_checks_on_a_phone(
         assert (get_overflow(tab), find_scrolling_lists(tab)) == (0, []), name
 
 
+@pytest.mark.soak
 def test_every_list_becomes_cards_on_a_phone(
     open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str]
 ) -> None:

@@ -17,7 +17,7 @@ from tests.support.installation import TIMEOUT_SECONDS, make_run, manage, seed_p
 from tests.support.processes import worker_environment
 from tests.support.worker import LocalWorker
 
-pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = [pytest.mark.soak, pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 CONTACTS = (
     "id,email,last_name,country\n1,zoe@example.org,Müller,NO\n2,al@example.org,Roux,FR\n3,bo@example.org,A;B,NO\n"

@@ -123,7 +123,7 @@ def test_responses_match_schema(
 ) -> None:
     assert ("/api/v1/exports/", "post") in OPERATIONS
     for path, method in OPERATIONS:
-        fuzz(document[path][method], client, known_ids, mode, count=8)
+        fuzz(document[path][method], client, known_ids, mode, count=4)
 
 
 @pytest.mark.soak

@@ -19,6 +19,7 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.installation import run_python
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.queries import reload
+from tests.support.scale import soak_except
 from tests.support.servers.pgbouncer import pgbouncer, through_pooler
 from tests.support.waiting import wait_until
 
@@ -83,12 +84,8 @@ def test_startup_fails_if_pgbouncer_is_not_in_session_mode(
 
 @pytest.mark.parametrize(
     "name",
-    [
-        # The other processes are Celery workers too, and differ only in their queues and roles.
-        name if name in {"web", "worker", "dispatcher"} else pytest.param(name, marks=pytest.mark.soak)
-        for name, process in PROCESSES.items()
-        if process.roles
-    ],
+    # The other processes are Celery workers too, and differ only in their queues and roles.
+    soak_except({"web", "worker", "dispatcher"}, [name for name, process in PROCESSES.items() if process.roles]),
 )
 def test_every_process_with_a_database_role_refuses_to_start_with_transaction_pooling(
     name: str, stack: Stack, spool: Path, pooler_directory: Path

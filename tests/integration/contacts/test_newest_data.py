@@ -32,7 +32,7 @@ from tests.support.export_series import ExportSeries
 from tests.support.factories import ApiTestClientFactory, ContactFieldFactory, ImportFactory, ListFactory
 from tests.support.privacy import erase
 from tests.support.roles import RoleClient
-from tests.support.scale import SCALE, SEED
+from tests.support.scale import SCALE, SEED, soak_except
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -150,7 +150,7 @@ def draw_write(chance: random.Random, people: list[str], contacts: Rows) -> Writ
 
 @pytest.mark.parametrize(
     "number",
-    [number if number == 0 else pytest.param(number, marks=pytest.mark.soak) for number in range(24 * SCALE)],
+    soak_except({0}, range(24 * SCALE)),
 )
 def test_delayed_and_repeated_writes_give_the_result_of_their_order_in_time(
     number: int, partner: PartnerAccount, local_worker: LocalWorker
@@ -227,7 +227,7 @@ def expect_flags(arrived: list[Write], opt_out: str) -> dict[str, str]:
 
 @pytest.mark.parametrize(
     "number",
-    [number if number < 2 else pytest.param(number, marks=pytest.mark.soak) for number in range(12 * SCALE)],
+    soak_except({0, 1}, range(12 * SCALE)),
 )
 def test_opt_out_outlasts_wrong_clocks_and_stale_writers(
     number: int, clock: Clock, partner: PartnerAccount, local_worker: LocalWorker

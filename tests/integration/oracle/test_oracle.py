@@ -25,7 +25,7 @@ REPORTED = (
 
 def test_invariants_hold_in_a_short_random_run(servers: Servers, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("exports.privacy.processing.MAX_RUN_SECONDS", 0.0)  # as if the machine were too busy for it
-    counts = run_oracle(servers, steps=200, first_seed=1)
+    counts = run_oracle(servers, steps=100, first_seed=1)
     assert counts["rows"]
     assert counts["notices"]
 

@@ -18,7 +18,7 @@ from exports.models import ContactImport, ExportJob, Hold, Sync
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.contacts import read_values
-from tests.support.scale import SCALE, SEED
+from tests.support.scale import SCALE, SEED, soak_except
 from tests.support.sources import CONTENTS, ERROR_PAGE, NAMINGS, PEOPLE, SYNC_HOUR, MakeOffice, Office, Upload, at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -265,10 +265,7 @@ class MarkedHistory(History):
 
 @pytest.mark.parametrize(
     ("content", "naming"),
-    [
-        pytest.param(content, naming, marks=[] if naming == "dated" else [pytest.mark.soak])
-        for content, naming in product(("full", "changes"), NAMINGS)
-    ],
+    soak_except({("full", "dated"), ("changes", "dated")}, product(("full", "changes"), NAMINGS)),
 )
 def test_healthy_week_with_a_marked_field_sends_no_objector_and_raises_no_alarm(
     content: str, naming: str, make_office: MakeOffice
@@ -279,7 +276,9 @@ def test_healthy_week_with_a_marked_field_sends_no_objector_and_raises_no_alarm(
     print(f"{content}, {naming}: {price}, after {len(history.opt_in_days)} opt-ins.")  # noqa: T201
 
 
-@pytest.mark.parametrize("events", [HARMLESS, HARMLESS + FAULTS], ids=["healthy", "faulty"])
+@pytest.mark.parametrize(
+    "events", [pytest.param(HARMLESS, marks=pytest.mark.soak), HARMLESS + FAULTS], ids=["healthy", "faulty"]
+)
 @pytest.mark.parametrize(
     ("content", "naming"),
     [("changes", "month name"), ("objections", "overwritten"), ("full", "short date"), ("list", "https")],

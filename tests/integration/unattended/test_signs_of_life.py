@@ -14,6 +14,7 @@ from tests.support.audit import find_violations
 from tests.support.console.pages import submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, preview_and_confirm, run_imports
+from tests.support.scale import soak_except
 from tests.support.sources import ERROR_PAGE, PEOPLE, MakeOffice, Office, Upload, at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -88,7 +89,7 @@ def test_warning_of_a_missing_file_gives_way_to_that_of_old_ones(make_office: Ma
     assert TOO_OLD in text_of(office.user.get(find_warning_url(office)))
 
 
-@pytest.mark.parametrize("content", ["full", "changes"])
+@pytest.mark.parametrize("content", soak_except({"changes"}, ["full", "changes"]))
 @pytest.mark.parametrize("uploaded", [PEOPLE[3:], PEOPLE[3:4]], ids=["all is dropped", "one contact is"])
 def test_constant_modification_time_is_reported_once_it_drops_data(
     content: str, uploaded: list[str], make_office: MakeOffice
@@ -183,9 +184,9 @@ def test_repaired_or_repeated_file_is_not_taken_for_an_overwritten_one(make_offi
 @pytest.mark.parametrize(
     ("content", "naming", "is_new_sync"),
     [
-        ("changes", "dated", False),
+        pytest.param("changes", "dated", False, marks=pytest.mark.soak),
         ("changes", "dated", True),
-        ("changes", "numbered", False),
+        pytest.param("changes", "numbered", False, marks=pytest.mark.soak),
         ("full", "numbered", False),
     ],
 )

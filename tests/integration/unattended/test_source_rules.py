@@ -3,6 +3,7 @@
 import gzip
 from collections.abc import Iterator
 from datetime import timedelta
+from itertools import product
 from unittest.mock import patch
 
 import pytest
@@ -20,6 +21,7 @@ from tests.support.contacts import import_text, preview_and_confirm, queue, run_
 from tests.support.factories import ContactFieldFactory
 from tests.support.queries import reload
 from tests.support.recovery import recover
+from tests.support.scale import soak_except
 from tests.support.sources import ERROR_PAGE, PEOPLE, MakeOffice, Office, Upload, at
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
@@ -418,8 +420,13 @@ def test_file_grows_old_while_it_waits_for_confirmation(make_office: MakeOffice)
     assert (office.catch_up_and_send(), office.list_problems()) == (None, [])
 
 
-@pytest.mark.parametrize("naming", ["dated", "numbered", "overwritten", "https"])
-@pytest.mark.parametrize("content", ["full", "changes"])
+@pytest.mark.parametrize(
+    ("content", "naming"),
+    soak_except(
+        {("full", "dated"), ("changes", "numbered"), ("changes", "overwritten"), ("full", "https")},
+        product(["full", "changes"], ["dated", "numbered", "overwritten", "https"]),
+    ),
+)
 def test_old_file_that_is_uploaded_again_undoes_nothing(content: str, naming: str, make_office: MakeOffice) -> None:
     office = make_office(content, naming)
     for day in (1, 2, 1):
@@ -489,7 +496,7 @@ def test_merge_of_one_contact_does_not_make_old_data_current(content: str, make_
 # A harmless event needs no person.
 
 
-@pytest.mark.parametrize("naming", ["dated", "overwritten", "https"])
+@pytest.mark.parametrize("naming", soak_except({"overwritten"}, ["dated", "overwritten", "https"]))
 @pytest.mark.parametrize(
     ("content", "text"), [("changes", ""), ("changes", "external_id,consent\n"), ("objections", "")]
 )

@@ -54,6 +54,7 @@ from tests.support.factories import (
 from tests.support.queries import reload
 from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
+from tests.support.scale import soak_except
 from tests.support.situations import (
     being_replaced,
     cancelled_replacement,
@@ -76,6 +77,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 OPERATORS = "Export operators"
 STAFF = "Reconciliation staff"
+ACTING_ROLES = (OPERATORS, APPROVERS, STAFF)
 RUN_AGAIN = {OPERATORS: "Run again", "Downloaders": "Run again"}
 REPLACE = {OPERATORS: "Replace", APPROVERS: "Replace"}
 EMAIL = "Copy an email for them"
@@ -154,18 +156,21 @@ def is_accepted(web_client: RoleClient, job: ExportJob, action: str) -> bool:
 
 
 @pytest.mark.parametrize(
-    "cases",
+    ("cases", "roles"),
     [
-        pytest.param(EVERY_STATUS, id="statuses"),
-        pytest.param(FURTHER_CASES, id="further"),
+        pytest.param(EVERY_STATUS, GROUPS, id="statuses"),
+        pytest.param(FURTHER_CASES, ACTING_ROLES, id="further"),
+        pytest.param(FURTHER_CASES, sorted(GROUPS.keys() - ACTING_ROLES), id="bystanders", marks=pytest.mark.soak),
     ],
 )
-def test_every_role_is_offered_exactly_what_is_accepted(cases: dict[str, Case], tenant: Tenant) -> None:
+def test_every_role_is_offered_exactly_what_is_accepted(
+    cases: dict[str, Case], roles: list[str], tenant: Tenant
+) -> None:
     jobs = {name: case.create(DestinationFactory.create(tenant=tenant, approved=True)) for name, case in cases.items()}
     if cases is EVERY_STATUS:
         assert {job.status for job in jobs.values()} == set(Status)
 
-    for role in GROUPS:
+    for role in roles:
         web_client = sign_in_as(role, tenant)
         listed = web_client.get(EXPORTS)
         rows = listed.content.decode().split("<tr>")
@@ -235,14 +240,14 @@ def read_records(job: ExportJob) -> dict[str, object]:
     }
 
 
-@pytest.mark.parametrize("role", GROUPS)
+@pytest.mark.parametrize("role", soak_except({*ACTING_ROLES, "Export viewers", "Downloaders"}, GROUPS))
 def test_post_takes_effect_exactly_if_it_is_offered(
     role: str, tenant: Tenant, approved_destination: Destination
 ) -> None:
     web_client = sign_in_as(role, tenant)
     actions = sorted(ACTIONS.keys() - {"again", "file"})  # One is only a link, and the other is for downloads.
     cases = EVERY_STATUS | FURTHER_CASES
-    if role not in {OPERATORS, APPROVERS, STAFF}:
+    if role not in ACTING_ROLES:
         # Between them, these states allow every action.
         cases = {name: cases[name] for name in ("delayed", "unknown", "delivered", "proved unsent")}
 

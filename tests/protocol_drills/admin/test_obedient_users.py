@@ -128,6 +128,7 @@ def test_forms_for_several_send_nothing_twice_if_the_partner_answers_late(server
     simulate_late_answer(servers)
 
 
+@pytest.mark.mutants
 def test_simulation_finds_silence_that_is_taken_for_a_denial(servers: Servers, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(PartnerReply, "says_never_received", lambda reply, case: not reply.says_received(case))
 
@@ -135,6 +136,7 @@ def test_simulation_finds_silence_that_is_taken_for_a_denial(servers: Servers, m
         simulate_late_answer(servers)
 
 
+@pytest.mark.mutants
 def test_simulation_finds_an_open_page_that_still_says_that_the_replacement_waits(
     servers: Servers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
