@@ -15,6 +15,7 @@ from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.console.pages import EXPORTS, run_bulk_actions
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, Recipient, UserFactory
+from tests.support.scale import soak_except
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -280,7 +281,7 @@ def deliver_now(tab: BrowserTab, job: ExportJob, worker: LocalWorker) -> None:
     run_in_thread(lambda: worker.run(job))
 
 
-@pytest.mark.parametrize("name", ["change", "cancel", "terms", "again"])
+@pytest.mark.parametrize("name", soak_except({"change", "cancel"}, ["change", "cancel", "terms", "again"]))
 def test_countdown_that_is_left_open_gives_way_to_the_delivery(
     owner: BrowserTab, recipient: Recipient, local_worker: LocalWorker, name: str
 ) -> None:

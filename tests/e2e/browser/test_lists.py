@@ -62,6 +62,7 @@ def run_week(partner: PartnerAccount) -> bytes:
     return file.read_bytes()
 
 
+@pytest.mark.soak
 def test_weekly_call_list_leaves_out_an_uploaded_register(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, partner: PartnerAccount
 ) -> None:

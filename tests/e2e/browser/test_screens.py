@@ -149,6 +149,7 @@ def test_cancelling_in_time_and_too_late(
     look(omar, "2-cancel-several", "Cancel 1 of 3 exports?", f"{PIA} · {short_name(several[0])}", "Cancel 1 export")
 
 
+@pytest.mark.soak
 def test_partner_that_has_both_files_is_told(
     team: Team, tenant: Tenant, server: TroubledServer, send: Callable[[ExportJob], ExportJob]
 ) -> None:
@@ -170,6 +171,7 @@ def test_partner_that_has_both_files_is_told(
     look(rosa, "18c-asked", "rosa asked Minster Print to use only one file")
 
 
+@pytest.mark.soak
 def test_full_disk_is_explained_while_it_lasts_and_afterwards(
     team: Team, tenant: Tenant, server: TroubledServer, local_worker: LocalWorker
 ) -> None:
@@ -210,6 +212,7 @@ def test_unknown_outcome_is_reconciled_and_stops_its_replacement(
     assert len(server.list_received()) == 1
 
 
+@pytest.mark.soak
 def test_denial_is_corrected_while_a_replacement_waits(
     team: Team, tenant: Tenant, server: TroubledServer, send: Callable[[ExportJob], ExportJob]
 ) -> None:
@@ -299,6 +302,7 @@ def test_download_that_is_cancelled_too_late(open_tab: OpenTab, send: Callable[[
     look(omar, "download-too-late", "Ask maria not to download appeal.csv or pass it on")
 
 
+@pytest.mark.soak
 def test_file_of_changes_that_is_cancelled_too_late(
     team: Team, tenant: Tenant, server: TroubledServer, send: Callable[[ExportJob], ExportJob]
 ) -> None:
@@ -319,6 +323,7 @@ def test_file_of_changes_that_is_cancelled_too_late(
 
 
 @pytest.mark.parametrize("s3_server", ["moto"], indirect=True)
+@pytest.mark.soak
 def test_bucket_that_refuses_and_then_loses_its_response(
     open_tab: OpenTab, make_bucket_partner: MakePartner, local_worker: LocalWorker
 ) -> None:

@@ -283,7 +283,7 @@ def test_file_that_a_mailbox_removes_on_reading_survives_an_interruption(make_of
     assert (office.catch_up_and_send(), office.list_alarms()) == (without(0, 1, 3), [])
 
 
-@pytest.mark.parametrize("naming", ["overwritten", "https"])
+@pytest.mark.parametrize("naming", soak_except({"https"}, ["overwritten", "https"]))
 def test_new_changes_under_one_name_are_refused(naming: str, make_office: MakeOffice) -> None:
     office = make_office("objections", naming)
     url = f"/admin/imports/files/{Sync.objects.get().id}/"
@@ -331,7 +331,7 @@ def test_withdrawal_outlasts_the_file_that_was_written_before_it(make_office: Ma
     assert office.catch_up_and_send() == without(0, 1, 9)
 
 
-@pytest.mark.parametrize("naming", ["dated", "month name"])
+@pytest.mark.parametrize("naming", soak_except({"month name"}, ["dated", "month name"]))
 def test_late_changes_bring_their_own_opt_outs_and_undo_none(naming: str, make_office: MakeOffice) -> None:
     office = make_office("changes", naming)
     office.day = 3
@@ -439,7 +439,7 @@ def test_old_file_that_is_uploaded_again_undoes_nothing(content: str, naming: st
     assert office.catch_up_and_send() == without(0, 1, 2)
 
 
-@pytest.mark.parametrize("naming", ["dated", "numbered"])
+@pytest.mark.parametrize("naming", soak_except({"numbered"}, ["dated", "numbered"]))
 def test_repaired_file_keeps_its_place(naming: str, make_office: MakeOffice) -> None:
     office = make_office("changes", naming)
     fetch(office, 1, ERROR_PAGE)
@@ -546,7 +546,7 @@ def test_run_that_is_interrupted_on_our_side_starts_again(event: str, make_offic
     assert (office.catch_up_and_send(job), office.list_alarms()) == (without(0, 1), [])
 
 
-@pytest.mark.parametrize("naming", ["https", "overwritten"])
+@pytest.mark.parametrize("naming", soak_except({"overwritten"}, ["https", "overwritten"]))
 def test_short_outage_is_tried_again_while_other_imports_pass(naming: str, make_office: MakeOffice) -> None:
     office = make_office("objections", naming)
     office.source.go_down()
@@ -604,7 +604,7 @@ def test_crm_may_flag_those_who_were_left_out_already(content: str, make_office:
     assert office.catch_up_and_send() == PEOPLE[12:]
 
 
-@pytest.mark.parametrize("naming", ["dated", "https"])
+@pytest.mark.parametrize("naming", soak_except({"https"}, ["dated", "https"]))
 def test_new_password_and_time_keep_the_confirmed_mapping(naming: str, make_office: MakeOffice) -> None:
     office = make_office("full", naming)
     office.source.put(1)

@@ -54,7 +54,6 @@ from tests.support.factories import (
 from tests.support.queries import reload
 from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
-from tests.support.scale import soak_except
 from tests.support.situations import (
     being_replaced,
     cancelled_replacement,
@@ -240,13 +239,18 @@ def read_records(job: ExportJob) -> dict[str, object]:
     }
 
 
-@pytest.mark.parametrize("role", soak_except({*ACTING_ROLES, "Export viewers", "Downloaders"}, GROUPS))
+@pytest.mark.parametrize(
+    ("role", "cases"),
+    [
+        *(pytest.param(role, EVERY_STATUS, id=role) for role in GROUPS),
+        *(pytest.param(role, FURTHER_CASES, id=f"{role}, further", marks=pytest.mark.soak) for role in ACTING_ROLES),
+    ],
+)
 def test_post_takes_effect_exactly_if_it_is_offered(
-    role: str, tenant: Tenant, approved_destination: Destination
+    role: str, cases: dict[str, Case], tenant: Tenant, approved_destination: Destination
 ) -> None:
     web_client = sign_in_as(role, tenant)
     actions = sorted(ACTIONS.keys() - {"again", "file"})  # One is only a link, and the other is for downloads.
-    cases = EVERY_STATUS | FURTHER_CASES
     if role not in ACTING_ROLES:
         # Between them, these states allow every action.
         cases = {name: cases[name] for name in ("delayed", "unknown", "delivered", "proved unsent")}

@@ -52,6 +52,7 @@ def test_obedient_users_send_a_mailing_exactly_once(servers: Servers, faults: li
     simulate(servers, SEED, faults)
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize(
     "faults",
     name_histories([Fault.CANCELLED, Fault.DIES_BEFORE_PUBLISHING, Fault.HELD], [Fault.BUILD_FAILS] * 4),
@@ -65,10 +66,10 @@ def test_obedient_users_send_each_campaign_for_one_audience_exactly_once(servers
     [
         (Fault.NOBODY_ASKS, ASKING),
         (Fault.FILE_LANDS_LATE, OWNERSHIP),
-        (Fault.STRANGER_TAKES_NAME, OWNERSHIP),
+        pytest.param(Fault.STRANGER_TAKES_NAME, OWNERSHIP, marks=pytest.mark.soak),
         (Fault.BUILD_FAILS, SENDING),
-        (Fault.HELD, STARTING),
-        (Fault.DIES_BEFORE_PUBLISHING, REPLACING),
+        pytest.param(Fault.HELD, STARTING, marks=pytest.mark.soak),
+        pytest.param(Fault.DIES_BEFORE_PUBLISHING, REPLACING, marks=pytest.mark.soak),
     ],
     ids=lambda value: value.name.lower() if isinstance(value, Fault) else "",
 )
