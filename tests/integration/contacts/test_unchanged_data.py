@@ -244,6 +244,16 @@ def test_new_role_changes_the_keys_of_the_same_values(tenant: Tenant) -> None:
     assert contacts["1"]["full_name_hash"] == contacts["2"]["full_name_hash"]
 
 
+def test_text_field_with_words_can_become_a_phone_field(tenant: Tenant) -> None:
+    import_text(tenant, "id,phone,company\n1,+44 20 7946 0958,ask her\n2,,+44 20 7946 0958\n")
+
+    change_field("company", partial(request_conversion, field_type=FieldType.PHONE, settings=AUTOMATIC), tenant)
+
+    contacts = read_contacts(tenant)
+    assert contacts["1"]["company"] == ("ask her", None)
+    assert contacts["1"]["phone_hashes"] == contacts["2"]["phone_hashes"]
+
+
 def test_full_import_drops_a_second_address_that_a_merge_of_the_same_row_has_kept(tenant: Tenant) -> None:
     import_text(tenant, "id,email\n1,ann@example.org ::: ann@work.example\n")
     import_text(tenant, "id,email\n1,ann@example.org\n")
