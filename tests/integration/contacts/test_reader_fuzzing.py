@@ -36,7 +36,8 @@ def tables(encoding: str = "utf-8") -> st.SearchStrategy[list[list[str]]]:
         return text.encode(encoding, "ignore").decode(encoding)
 
     cells = st.text(CHARACTERS, max_size=12).map(restrict).filter(lambda text: restrict(text) == text)
-    rows = st.lists(st.tuples(cells, cells), max_size=8)
+    # If most cells began with a space, that would be taken for padding.
+    rows = st.lists(st.tuples(cells.map(str.lstrip), cells), max_size=8)
     return rows.map(lambda pairs: [HEADER, *([str(number), *pair] for number, pair in enumerate(pairs))])
 
 
