@@ -55,7 +55,8 @@ def test_obedient_users_send_a_mailing_exactly_once(servers: Servers, faults: li
 @pytest.mark.soak
 @pytest.mark.parametrize(
     "faults",
-    name_histories([Fault.CANCELLED, Fault.DIES_BEFORE_PUBLISHING, Fault.HELD], [Fault.BUILD_FAILS] * 4),
+    [[Fault.CANCELLED, Fault.DIES_BEFORE_PUBLISHING, Fault.HELD], [Fault.BUILD_FAILS] * 4],
+    ids=["cancelled", "build_fails"],
 )
 def test_obedient_users_send_each_campaign_for_one_audience_exactly_once(servers: Servers, faults: list[Fault]) -> None:
     simulate(servers, SEED, faults, campaigns=CAMPAIGNS)
