@@ -89,8 +89,6 @@ class IdentifierReader:
         has_country = self._country is not None and normalized[self._country]
         for index in self._phones:
             text, number = originals[index], normalized[index]
-            if number and not number.startswith("+"):  # It was parsed before its field became a phone field.
-                number = None
             if text and not (number and (has_country or "+" in text)):
                 hashes += self._hasher.hash_written_numbers(text)
                 if not has_country:
