@@ -64,6 +64,10 @@ def normalize_phone(text: str, country: str = "") -> str | None:
     return numbers[0] if len(numbers) == 1 else None
 
 
+def keep_digits(text: str) -> str:
+    return _NON_DIGITS.sub("", text)
+
+
 def looks_national(text: str) -> bool:
     """Return whether text may be a phone number that lacks only its country code."""
     return "+" not in text and sum(map(str.isdigit, text)) >= MIN_NATIONAL_DIGITS
@@ -72,7 +76,7 @@ def looks_national(text: str) -> bool:
 def looks_like_several(text: str) -> bool:
     """Return whether text has the digits of more than one number, whatever their country is."""
     parts = [part for piece in _SEPARATOR.split(text[:MAX_TEXT_LENGTH]) for part in piece.split("/")]
-    lengths = [len(_NON_DIGITS.sub("", part)) for part in parts]
+    lengths = [len(keep_digits(part)) for part in parts]
     return sum(length >= MIN_NATIONAL_DIGITS for length in lengths) > 1 or max(lengths) > len("00") + MAX_DIGITS
 
 
@@ -95,7 +99,7 @@ def find_written_numbers(text: str) -> list[str]:
         text = match[1]
     numbers = []
     for written in _WRITTEN.findall(text):
-        digits = _NON_DIGITS.sub("", written)
+        digits = keep_digits(written)
         if len(digits) > MAX_DIGITS and "/" in written:
             numbers += find_written_numbers(written.replace("/", ";"))
         elif written.startswith("+"):
@@ -172,7 +176,7 @@ def _parse_all(text: str, country: str) -> list[str | None]:
     numbers: list[str | None] = []
     for piece in pieces:
         for part in _split_at_slashes(piece, country):
-            digits = _NON_DIGITS.sub("", part)
+            digits = keep_digits(part)
             if numbers and 0 < len(digits) < _MIN_UNPREFIXED_DIGITS:
                 # The end of a second number, as in "030 123456 / 654321", or a remark such as "after 6".
                 if part is not piece or len(digits) >= MIN_NATIONAL_DIGITS:
@@ -198,7 +202,7 @@ def _split_at_slashes(text: str, country: str) -> list[str]:
 
 def _parse_to_e164(text: str, country: str, *, is_strict: bool) -> str | None:
     number = _try_parse(text, country)
-    digits = _NON_DIGITS.sub("", text)
+    digits = keep_digits(text)
     plan = _get_plan(country)
     if plan and plan.has_trunk_zero and "+" not in text and not text.lstrip(" ([").startswith("0"):
         number = _choose_reading(number, digits, plan.calling_code)
@@ -217,7 +221,7 @@ def _choose_reading(national: PhoneNumber | None, digits: str, calling_code: str
     """Read digits from which a spreadsheet may have dropped either the trunk prefix or the plus sign."""
     if national and phonenumbers.is_valid_number(national):
         usual = phonenumbers.format_number(national, phonenumbers.PhoneNumberFormat.NATIONAL)
-        if len(digits) < _MIN_INTERNATIONAL_DIGITS or _NON_DIGITS.sub("", usual) == digits:
+        if len(digits) < _MIN_INTERNATIONAL_DIGITS or keep_digits(usual) == digits:
             return national
     international = _try_parse(f"+{digits}", "")
     if international and phonenumbers.is_valid_number(international):

@@ -1,14 +1,10 @@
 """Marks the phone numbers whose country is only a guess. Their digits may be a stranger's in another country."""
 
-import re
 from functools import cache
-from typing import Final
 
 import phonenumbers
 
-from exports.contacts.phones import strip_country
-
-_NON_DIGITS: Final = re.compile(r"\D")
+from exports.contacts.phones import keep_digits, strip_country
 
 
 def fits_country(text: str, number: str) -> bool:
@@ -19,12 +15,12 @@ def fits_country(text: str, number: str) -> bool:
     national = strip_country(number)
     if not _has_trunk_zero(number.removesuffix(national)):
         return True
-    digits = _NON_DIGITS.sub("", text)
+    digits = keep_digits(text)
     if f"0{national}" in digits or number[1:] in digits:
         return True
     # Only now, because this is slow. Brazil, for one, has a trunk zero but does not write it.
     usual = phonenumbers.format_number(phonenumbers.parse(number), phonenumbers.PhoneNumberFormat.NATIONAL)
-    return _NON_DIGITS.sub("", usual) in digits
+    return keep_digits(usual) in digits
 
 
 @cache

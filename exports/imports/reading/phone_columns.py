@@ -25,7 +25,7 @@ _HEADERS: Final = {
 _ABOUT_PHONES: Final = re.compile(r"phone|^tel|mobil|dial|calling|area|vorwahl")
 _GENERIC_WORDS: Final = re.compile(r"(tele)?(phone|fono?)|^tel|number|nummer")
 _CODE: Final = re.compile(r"[^+\d]*(?P<prefix>\+|00)? ?(?P<digits>\d-\d{3}|\d{1,6})(?:\.0)?\D*", re.ASCII)
-_NON_DIGITS: Final = re.compile(r"\.0$|\D")
+_FRACTION_AND_NON_DIGITS: Final = re.compile(r"\.0$|\D")
 _MAX_AREA_DIGITS: Final = 3
 """The length of an area code that neither a header nor a leading zero marks as one."""
 _MAX_LOCAL_DIGITS: Final = 9
@@ -42,7 +42,7 @@ class SplitPhone(NamedTuple):
     def join(self, cells: Sequence[str]) -> str:
         """Return a row's number, with the codes that it lacks."""
         number = cells[self.number]
-        digits = _NON_DIGITS.sub("", number)
+        digits = _FRACTION_AND_NON_DIGITS.sub("", number)
         if not digits or "+" in number or (digits.startswith("00") and not _is_local(number)):
             return number
 
@@ -182,7 +182,7 @@ def _may_be_area_code(code: str, number: str) -> bool:
 
 def _is_local(number: str) -> bool:
     """Return whether a number is too short to include its area code. A trunk zero suggests that it does."""
-    digits = _NON_DIGITS.sub("", number)
+    digits = _FRACTION_AND_NON_DIGITS.sub("", number)
     if digits.startswith("0"):
         return len(digits) < _MAX_LOCAL_DIGITS
     return len(digits) <= _MAX_LOCAL_DIGITS
