@@ -5,14 +5,13 @@ Stored requests and notices cover all purposes, and stored contracts have none, 
 
 import re
 import unicodedata
+from functools import partial
 from pathlib import Path
 
 from django.apps.registry import Apps
 from django.contrib.postgres.fields import ArrayField
 from django.db import migrations, models
 from django.db.backends.base.schema import BaseDatabaseSchemaEditor
-
-from exports.purposes import list_all_purposes
 
 MARKETING = POST, EMAIL, PHONE, OTHER = ["marketing_post", "marketing_email", "marketing_phone", "marketing_other"]
 ALL = [*MARKETING, "service"]
@@ -67,7 +66,7 @@ class Migration(migrations.Migration):
             "destinationcontract", "purposes", ArrayField(models.TextField(), db_default=[], default=list)
         ),
         migrations.AddField(
-            "privacyrequest", "purposes", ArrayField(models.TextField(), db_default=ALL, default=list_all_purposes)
+            "privacyrequest", "purposes", ArrayField(models.TextField(), db_default=ALL, default=partial(list, ALL))
         ),
         migrations.AddField("privacyrequest", "entered_purposes", ArrayField(models.TextField(), null=True)),
         migrations.AddField("privacyrequest", "widened_at", models.DateTimeField(null=True)),

@@ -4,6 +4,7 @@ import calendar
 import uuid
 from datetime import date, datetime, timedelta
 from enum import StrEnum
+from functools import partial
 
 from django.contrib.postgres.fields import ArrayField
 from django.core.exceptions import ValidationError
@@ -56,7 +57,10 @@ class PrivacyRequest(models.Model):
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+", db_index=False)
     kind = models.TextField(choices=RequestKind)
-    purposes = ArrayField(models.TextField(), default=list_all_purposes, db_default=list_all_purposes())
+    # With a partial, migrations hold the values. They would import a function, which can change.
+    purposes = ArrayField(
+        models.TextField(), default=partial(list, list_all_purposes()), db_default=list_all_purposes()
+    )
     """The purposes that the request covers. Only an objection can be narrower than all."""
     entered_purposes = ArrayField(models.TextField(), null=True)
     """The purposes with which it was recorded, if they have changed since. A late retry repeats those."""
