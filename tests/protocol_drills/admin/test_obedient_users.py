@@ -15,7 +15,7 @@ from tests.support.faults.wire_proxy import WireProxy
 from tests.support.obedient_users.screen import Screen
 from tests.support.obedient_users.simulation import CAMPAIGNS, Fault, Servers, simulate
 from tests.support.obedient_users.truth import ASKING, CANCELLING, OWNERSHIP, REPLACING, SENDING, STARTING
-from tests.support.scale import SCALE, SEED
+from tests.support.scale import SCALE, SEED, soak_except
 from tests.support.worker import LocalWorker
 
 pytestmark = [
@@ -24,12 +24,8 @@ pytestmark = [
 ]
 
 
-def name_histories(first: list[Fault], *further: list[Fault]) -> list[Any]:
-    """Return a scenario's histories as parameters. They are slow, so only `make soak` runs the further ones."""
-    return [
-        pytest.param(faults, id=faults[0].name.lower(), marks=[] if faults is first else pytest.mark.soak)
-        for faults in (first, *further)
-    ]
+def name_history(faults: list[Fault]) -> str:
+    return faults[0].name.lower()
 
 
 @pytest.fixture
@@ -37,16 +33,23 @@ def servers(stack: Stack, local_worker: LocalWorker, proxy: WireProxy, proxied_w
     return Servers(stack, local_worker, proxy, proxied_worker)
 
 
+def test_obedient_users_send_a_mailing_exactly_once_after_two_crashes(servers: Servers) -> None:
+    truth = simulate(servers, SEED, [Fault.DIES_BEFORE_PUBLISHING, Fault.DIES_AFTER_PUBLISHING])
+
+    assert truth.checked >= {STARTING, REPLACING}, "No page made such a claim. Has its wording changed?"
+
+
+@pytest.mark.soak
 @pytest.mark.parametrize(
     "faults",
-    name_histories(
-        [Fault.DIES_BEFORE_PUBLISHING, Fault.DIES_AFTER_PUBLISHING],
+    [
         [Fault.BUILD_FAILS, Fault.DIES_AFTER_PUBLISHING],
         [Fault.DIES_PREPARING, Fault.DIES_AFTER_PUBLISHING],
         [Fault.FILE_TRUNCATED, Fault.DIES_UPLOADING, Fault.RESPONSE_LOST],
         [Fault.CANCELLED, Fault.HELD, Fault.FILE_OVERLOOKED],
         [Fault.HELD, Fault.BUILD_FAILS, Fault.CANCELLED],
-    ),
+    ],
+    ids=name_history,
 )
 def test_obedient_users_send_a_mailing_exactly_once(servers: Servers, faults: list[Fault]) -> None:
     simulate(servers, SEED, faults)
@@ -56,7 +59,7 @@ def test_obedient_users_send_a_mailing_exactly_once(servers: Servers, faults: li
 @pytest.mark.parametrize(
     "faults",
     [[Fault.CANCELLED, Fault.DIES_BEFORE_PUBLISHING, Fault.HELD], [Fault.BUILD_FAILS] * 4],
-    ids=["cancelled", "build_fails"],
+    ids=name_history,
 )
 def test_obedient_users_send_each_campaign_for_one_audience_exactly_once(servers: Servers, faults: list[Fault]) -> None:
     simulate(servers, SEED, faults, campaigns=CAMPAIGNS)
@@ -84,12 +87,16 @@ def test_obedient_users_read_nothing_false_and_need_only_a_plain_yes(
 
 @pytest.mark.parametrize(
     "faults",
-    name_histories(
-        [Fault.CANCELLED_WHILE_PUBLISHING],
-        [Fault.CANCELLED_TOO_LATE],
-        [Fault.CANCELLED_WHILE_UPLOADING],
-        [Fault.BUILD_FAILS, Fault.CANCELLED_WHILE_UPLOADING],
+    soak_except(
+        [[Fault.CANCELLED_WHILE_PUBLISHING]],
+        [
+            [Fault.CANCELLED_WHILE_PUBLISHING],
+            [Fault.CANCELLED_TOO_LATE],
+            [Fault.CANCELLED_WHILE_UPLOADING],
+            [Fault.BUILD_FAILS, Fault.CANCELLED_WHILE_UPLOADING],
+        ],
     ),
+    ids=name_history,
 )
 def test_obedient_users_have_a_file_deleted_that_was_cancelled_too_late_and_send_no_other(
     servers: Servers, faults: list[Fault]
