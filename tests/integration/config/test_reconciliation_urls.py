@@ -21,8 +21,9 @@ def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: b
     if not has_role:
         del environment["RECONCILIATION_DATABASE_URL"]
     command = [sys.executable, "-c", PRINT_URL_NAMES]
-    root = BASE_DIR
-    done = subprocess.run(command, env=environment, cwd=root, capture_output=True, text=True, check=True, timeout=60)
+    done = subprocess.run(
+        command, env=environment, cwd=BASE_DIR, capture_output=True, text=True, check=True, timeout=60
+    )
 
     names = {name.removeprefix("exports_exportjob_") for name in done.stdout.split()}
     assert {"cancel", "terms", "replace"} <= names

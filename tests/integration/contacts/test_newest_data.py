@@ -148,10 +148,7 @@ def draw_write(chance: random.Random, people: list[str], contacts: Rows) -> Writ
     return Write("full", rows | {"loyal": dict.fromkeys(KEYS, "yes")}, is_json_lines=chance.random() < 0.5)
 
 
-@pytest.mark.parametrize(
-    "number",
-    soak_except({0}, range(24 * SCALE)),
-)
+@pytest.mark.parametrize("number", soak_except({0}, range(24 * SCALE)))
 def test_delayed_and_repeated_writes_give_the_result_of_their_order_in_time(
     number: int, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -225,10 +222,7 @@ def expect_flags(arrived: list[Write], opt_out: str) -> dict[str, str]:
     return flags
 
 
-@pytest.mark.parametrize(
-    "number",
-    soak_except({0, 1}, range(12 * SCALE)),
-)
+@pytest.mark.parametrize("number", soak_except({0, 1}, range(12 * SCALE)))
 def test_opt_out_outlasts_wrong_clocks_and_stale_writers(
     number: int, clock: Clock, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -2,7 +2,7 @@
 
 import re
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -163,7 +163,7 @@ def is_accepted(web_client: RoleClient, job: ExportJob, action: str) -> bool:
     ],
 )
 def test_every_role_is_offered_exactly_what_is_accepted(
-    cases: dict[str, Case], roles: list[str], tenant: Tenant
+    cases: dict[str, Case], roles: Iterable[str], tenant: Tenant
 ) -> None:
     jobs = {name: case.create(DestinationFactory.create(tenant=tenant, approved=True)) for name, case in cases.items()}
     if cases is EVERY_STATUS:
