@@ -22,7 +22,7 @@ from exports.contacts.matching.links import Linker
 from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions
 from exports.contacts.parsing import ValueChange, Values
 from exports.contacts.values import SPREADSHEET_ERRORS
-from exports.models import ContactStore
+from exports.models import ContactField, ContactStore
 from exports.sql import Row, execute
 
 BATCH_SIZE: Final = 1_000
@@ -158,16 +158,22 @@ class ContactWriter:
     """Parses and writes a tenant's contacts. Use it inside `changing_contacts`.
 
     A batch passes through `load()`, `prepare()` and `write()`. `prepare()` does not use the database, so it can run
-    in another thread while the previous batch is written.
+    in another thread while the previous batch is written. Whoever has just changed a field passes `former_fields`.
     """
 
-    def __init__(self, tenant_id: UUID, options: ParseOptions, linker: Linker) -> None:
+    def __init__(
+        self,
+        tenant_id: UUID,
+        options: ParseOptions,
+        linker: Linker,
+        former_fields: Mapping[str, ContactField] | None = None,
+    ) -> None:
         self._tenant_id = tenant_id
         self._linker = linker
         self._hasher = get_hasher(tenant_id)
         self._lists = find_lists_with_matches(tenant_id)
         fields = get_fields(tenant_id)
-        self._reader = ChangeReader(self._hasher, fields, options)
+        self._reader = ChangeReader(self._hasher, fields, former_fields or fields, options)
         self._no_values: Values = [None] * max(field.position for field in fields.values())
 
     def save(self, changes: Sequence[Change]) -> list[Saved]:

@@ -3,6 +3,10 @@
 import pytest
 from django.core.management import CommandError
 
+from exports.choices import FieldType
+from exports.contacts.fields import get_fields
+from exports.import_settings import AUTOMATIC
+from exports.imports.field_changes import request_conversion
 from exports.models import Contact, ContactImport, FeedEvent, Selection
 from exports.notifications import watch
 from tests.support.console.pages import submit_form, text_of
@@ -71,6 +75,21 @@ def test_stranger_is_kept_and_returns_after_someone_else(letter_shop, case, is_i
     decide_all(letter_shop, request, is_same_person=False)
 
     assert receive(letter_shop) == {"bo", "cy"}
+
+
+def test_further_address_does_not_become_the_contacts_own_when_its_field_becomes_text(letter_shop):
+    details, *lines = STRANGERS["assistant's email"]
+    upload(letter_shop, *lines)
+    field = get_fields(letter_shop.tenant.id)["assistant_email"]
+    conversion = request_conversion(field, FieldType.TEXT, AUTOMATIC, "user:cy")
+    run_imports()
+    submit_form(letter_shop.sign_in_as("Contact managers"), f"/admin/imports/{conversion.id}/", action="confirm")
+    run_imports()
+    assert get_fields(letter_shop.tenant.id)[field.key].type == FieldType.TEXT
+
+    record_over_rest(letter_shop, "Erasure", **details)
+
+    assert list_stored() == {"bo"}
 
 
 @pytest.mark.parametrize("case", STRANGERS)

@@ -254,6 +254,17 @@ def test_text_field_with_words_can_become_a_phone_field(tenant: Tenant) -> None:
     assert contacts["1"]["phone_hashes"] == contacts["2"]["phone_hashes"]
 
 
+def test_conversion_drops_the_fields_own_number_but_no_second_one_of_another_field(tenant: Tenant) -> None:
+    ContactFieldFactory.create(tenant=tenant, key="office", type=FieldType.PHONE)
+    phones = "+442079460958 ::: +442079460959"
+    import_text(tenant, f"id,phone,office\n1,{phones},+442079460000\n2,{phones},\n")
+
+    change_field("office", partial(request_conversion, field_type=FieldType.TEXT, settings=AUTOMATIC), tenant)
+
+    contacts = read_contacts(tenant)
+    assert contacts["1"]["phone_hashes"] == contacts["2"]["phone_hashes"]
+
+
 def test_full_import_drops_a_second_address_that_a_merge_of_the_same_row_has_kept(tenant: Tenant) -> None:
     import_text(tenant, "id,email\n1,ann@example.org ::: ann@work.example\n")
     import_text(tenant, "id,email\n1,ann@example.org\n")
