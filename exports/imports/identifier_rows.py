@@ -236,9 +236,10 @@ class IdentifierImporter(Importer):
             report.risks.append(Risk(summary, "Are these the right columns?"))
         if self._without_country:
             summary = f"Rows that have only a phone number without a country code: {self._without_country:,}."
-            report.risks.append(
-                Risk(summary, "They find nobody. Choose a default country, or add a column of countries.")
-            )
+            advice = "Choose a default country, or add a column of countries."
+            if report.settings.default_country:  # It does not apply to a row that names an unknown country.
+                advice = "Correct their countries, which are not recognized."
+            report.risks.append(Risk(summary, f"They find nobody. {advice}"))
         count = report.counts["unreadable"]
         total = max(self.rows_read, count)
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
@@ -299,13 +300,15 @@ def phone_lacks_country(row: Subject) -> bool:
 
 def _needs_country(row: Subject) -> bool:
     """Return whether a row could identify someone if only its country were known."""
-    has_other_identifier = any(getattr(row, part) for part in IDENTIFYING_PARTS - {"phone"})
-    return not row.country and looks_national(row.phone) and not has_other_identifier
+    if row.country or not looks_national(row.phone):
+        return False
+    has_named_address = (row.name or row.family_name) and row.street and row.postal_code
+    return not (row.external_id or find_emails(row.email) or has_named_address)
 
 
 def describe_invalid_phone(row: Subject) -> str:
     if phone_lacks_country(row):
-        return "the phone number has no country code, and the import has no default country"
+        return "the phone number has no country code, and no default country applies"
     return "the phone number is not valid"
 
 

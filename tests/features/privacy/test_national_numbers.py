@@ -186,3 +186,25 @@ def test_placeholder_does_not_make_a_weekly_upload_ask(manager: RoleClient) -> N
     run_imports()
 
     assert "Confirm import" in text_of(manager.get(url))
+
+
+@pytest.mark.parametrize(
+    ("cells", "arguments", "advice"),
+    [
+        pytest.param("n/a,,", [], "Choose a default country", id="no email address"),
+        pytest.param(",Mill Road,", [], "Choose a default country", id="half an address"),
+        pytest.param(",,EMEA", ["--default-country=GB"], "Correct their countries", id="unknown country"),
+    ],
+)
+def test_objection_waits_if_its_other_cells_identify_nobody(
+    tenant: Tenant, cells: str, arguments: list[str], advice: str
+) -> None:
+    usable = "".join(f"+4420794600{number},,,\n" for number in range(10, 40))
+    content = f"phone,email,street,country\n{usable}020 7946 0958,{cells}\n"
+
+    with pytest.raises(CommandError):
+        import_text(tenant, content, *arguments, command="import_objections")
+
+    page = text_of(sign_in_as("Privacy officers", tenant).get(f"/admin/imports/{ContactImport.objects.get().id}/"))
+    assert f"without a country code: 1. They find nobody. {advice}" in page
+    assert "has no default country" not in page
