@@ -182,7 +182,7 @@ class IdentifierImporter(Importer):
             if len(indexes_by_part["phone"]) > 1:
                 self._check_each_phone(batch, report)
             if phones and "" in country_codes:
-                self._without_country += sum(_needs_country(row) for _, row in batch)
+                self._without_country += sum(not row.country and looks_national(row.phone) for _, row in batch)
 
             if indexes_by_part[CHANGE]:
                 words = _join_cells(rows, indexes_by_part[CHANGE][:1])
@@ -235,7 +235,7 @@ class IdentifierImporter(Importer):
             summary = f"{self._partly_unusable:,} of {self.rows_read:,} rows have a phone number that cannot be used."
             report.risks.append(Risk(summary, "Are these the right columns?"))
         if self._without_country:
-            summary = f"Rows that have only a phone number without a country code: {self._without_country:,}."
+            summary = f"Phone numbers without a country code: {self._without_country:,}."
             advice = "Choose a default country, or add a column of countries."
             if report.settings.default_country:  # It does not apply to a row that names an unknown country.
                 advice = "Correct their countries, which are not recognized."
@@ -296,14 +296,6 @@ def list_phones(row: Subject) -> list[str]:
 
 def phone_lacks_country(row: Subject) -> bool:
     return not row.country and not row.phone.startswith("+")
-
-
-def _needs_country(row: Subject) -> bool:
-    """Return whether a row could identify someone if only its country were known."""
-    if row.country or not looks_national(row.phone):
-        return False
-    has_named_address = (row.name or row.family_name) and row.street and row.postal_code
-    return not (row.external_id or find_emails(row.email) or has_named_address)
 
 
 def describe_invalid_phone(row: Subject) -> str:

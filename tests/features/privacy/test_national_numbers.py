@@ -192,11 +192,11 @@ def test_placeholder_does_not_make_a_weekly_upload_ask(manager: RoleClient) -> N
     ("cells", "arguments", "advice"),
     [
         pytest.param("n/a,,", [], "Choose a default country", id="no email address"),
-        pytest.param(",Mill Road,", [], "Choose a default country", id="half an address"),
+        pytest.param("ann@example.org,,", [], "Choose a default country", id="a contact may have only the number"),
         pytest.param(",,EMEA", ["--default-country=GB"], "Correct their countries", id="unknown country"),
     ],
 )
-def test_objection_waits_if_its_other_cells_identify_nobody(
+def test_objection_with_a_countryless_number_waits_whatever_its_other_cells_hold(
     tenant: Tenant, cells: str, arguments: list[str], advice: str
 ) -> None:
     usable = "".join(f"+4420794600{number},,,\n" for number in range(10, 40))

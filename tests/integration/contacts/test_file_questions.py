@@ -333,7 +333,7 @@ def test_one_number_without_any_country_waits_for_one(tenant: Tenant, command: t
 
     wait(tenant, usable + "020 7946 0958\n", *arguments, command=name)
 
-    assert "only a phone number without a country code: 1." in str(get_latest().risks[0])
+    assert "Phone numbers without a country code: 1." in str(get_latest().risks[0])
     assert get_latest().holds_exports
     assert "1 added" in import_text(
         tenant, usable + "020 7946 0958\n", *arguments, "--default-country=GB", command=name
