@@ -18,7 +18,7 @@ import pytest
 from config.dev.stack import Stack
 from config.embedded.processes import DevstackError
 from tests.bench import parts
-from tests.bench.bench import DURABLE, Bench, Sizes, set_up_django
+from tests.bench.bench import DURABLE, Bench, Sizes, load_console, set_up_django
 from tests.bench.chart import draw_chart, find_speeds
 from tests.bench.results import PartResult, format_table, write_results
 
@@ -38,6 +38,8 @@ def main(arguments: Sequence[str]) -> int:
             sizes = Sizes(options.jobs, options.rows, options.small_rows or options.rows // 20, options.megabytes)
             bench = Bench(stack, stack.prepare(), sizes, options.rounds, _print)
             set_up_django(bench.values)
+            if parts.CONSOLE in options.parts:
+                load_console()
             results = [_measure(name, bench) for name in options.parts or parts.DEFAULT]
     except DevstackError as error:
         _print(str(error))

@@ -12,10 +12,12 @@ from pathlib import Path
 
 import psycopg
 import redis
+from django.contrib.admin import autodiscover
 
 from config.dev.stack import Stack
 from config.embedded.postgres import DATABASE
 from config.embedded.processes import Process
+from reconciliation.admin import register as register_reconciliation
 
 DURABLE = (
     "fsync=on",
@@ -127,3 +129,9 @@ def set_up_django(values: Mapping[str, str]) -> None:
 
     django.setup()
     logging.disable(logging.WARNING)
+
+
+def load_console() -> None:
+    """Register the console's pages, which a worker process lacks. Call this before any part loads the URLconf."""
+    autodiscover()
+    register_reconciliation()

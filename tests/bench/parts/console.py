@@ -13,7 +13,6 @@ from unittest.mock import patch
 from urllib.parse import parse_qsl, urlsplit
 
 from django.conf import settings
-from django.contrib import admin
 from django.contrib.auth.models import Group
 from django.db import connections
 from django.db.models import Model
@@ -212,7 +211,6 @@ class Installation:
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    admin.autodiscover()  # the console is not loaded in a worker process
     with (
         override_settings(ALLOWED_HOSTS=["testserver"], EMAIL_BACKEND="django.core.mail.backends.dummy.EmailBackend"),
         stock_admin.installed(),

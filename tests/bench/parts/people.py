@@ -161,7 +161,7 @@ def _time_recordings(tenant: Tenant, count: int) -> Iterator[float]:
         for subject in (
             Subject(external_id=str(contact)),
             Subject(email=values["email"]),
-            Subject(phone=values["phone"]),
+            Subject(phone=values["phone"], country=values["country"]),
             Subject(name=name, street=values["street"], postal_code=values["postal_code"]),
         ):
             request = PrivacyRequest(tenant=tenant, kind=RequestKind.OBJECTION)
