@@ -56,7 +56,7 @@ class ImportSettings(BaseModel):
     answers: dict[Question, str] = {}
     """Each applies only if the file raises its question. A previewed or completed import has those that it needed."""
     omissions: dict[Question, int] = {}
-    """Digests of the rows and sheets that `answers` left out of a list or of objections. Others are a new question."""
+    """Digests of the rows and sheets that `answers` left out. Others are a new question."""
 
     id_column: str | None = None
     columns: dict[str, str] = {}

@@ -97,9 +97,8 @@ class Answers:
 
     def omit(self, question: Question, text: str) -> None:
         """Note a row or the name of a sheet that is left out unless a question is answered otherwise."""
-        if self.needs_every_row:
-            digest = xxh3_64_intdigest(text.encode(errors="replace"), self.memory.seed)
-            self.omissions[question] = (self.omissions.get(question, 0) + digest) % _DIGESTS
+        digest = xxh3_64_intdigest(text.encode(errors="replace"), self.memory.seed)
+        self.omissions[question] = (self.omissions.get(question, 0) + digest) % _DIGESTS
 
     def allows_omissions(self, question: Question) -> bool:
         """Return whether an answer covers all that was omitted. Whoever gave an earlier one saw only that file."""

@@ -36,7 +36,8 @@ class StrayQuotes:
             return False
         if self._answers.use(Question.QUOTED_ROWS) == ROWS:
             return True
-        self._answers.omit(Question.QUOTED_ROWS, "".join(lines))
+        enclosing = [cell for cell in cells if self._delimiter in cell or len(cell.splitlines()) > 1]
+        self._answers.omit(Question.QUOTED_ROWS, repr(enclosing))  # The record's other cells may change every night.
         if len(self._spans) <= _MAX_NAMED_SPANS:
             last_line = first_line + len(lines) - 1
             self._spans.append(f"lines {first_line:,} to {last_line:,}" if len(lines) > 1 else f"line {first_line:,}")

@@ -311,7 +311,7 @@ def test_list_with_hidden_rows_holds_exports_until_it_is_answered(
     assert list(shop.read_files().values()) == [b"external_id\n" + sent]
 
 
-@pytest.mark.parametrize(("choice", "kept"), [("read", {"ann", "bo", "cy"}), ("skip", {"ann"})])
+@pytest.mark.parametrize(("choice", "kept"), [("read", {"ann", "bo"}), ("skip", {"ann"})])
 def test_filter_that_was_left_on_deletes_no_contact_unasked(tenant: Tenant, choice: str, kept: set[str]) -> None:
     import_text(tenant, "external_id\nann\nbo\n")
     filtered = make_workbook(["ann"], hidden="bo", elsewhere="notes")
@@ -320,8 +320,23 @@ def test_filter_that_was_left_on_deletes_no_contact_unasked(tenant: Tenant, choi
     assert read_values(tenant, "email").keys() == {"ann", "bo"}
 
     import_text(tenant, filtered, "--full", "--confirm", f"--answer=hidden_rows={choice}")
-    import_text(tenant, make_workbook(["ann"], hidden="cy"))
+    import_text(tenant, filtered, "--full", "--confirm")
     assert read_values(tenant, "email").keys() == kept
+
+
+@pytest.mark.parametrize(
+    ("given", "write"),
+    [
+        ("hidden_rows=skip", lambda omitted: make_workbook(["ann"], hidden=omitted)),
+        ("quoted_rows=cell", lambda omitted: write_quoted("first", omitted)),
+    ],
+)
+def test_remembered_answer_loses_no_other_contact(tenant: Tenant, given: str, write: Any) -> None:
+    import_text(tenant, write("bo"), f"--answer={given}")
+
+    wait(tenant, write("cy"), "--full", "--confirm")
+
+    assert get_latest().question.question == given.partition("=")[0]
 
 
 @pytest.mark.parametrize("command", [("import_objections",), ("import_list", "--list=Stop")], ids=itemgetter(0))
