@@ -10,6 +10,7 @@ from tests.support.browser.guide_examples import enter_true_answer
 from tests.support.browser.steps import enter_answer, press, wait_for_banner
 from tests.support.demo import Demo, running_demo
 from tests.support.installation import manage
+from tests.support.layouts import read_sheet
 
 pytestmark = pytest.mark.soak
 
@@ -52,7 +53,7 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     page.get_by_role("button", name="Confirm").click()
     with page.expect_download() as download:
         page.get_by_role("button", name="Download the file").click()
-    assert download.value.path().read_text().startswith("external_id,given_name")
+    assert read_sheet(download.value.path().read_bytes())[0][:2] == ["external_id", "given_name"]
 
     start(page, demo, "Replace a failure", "Replace")
     page.get_by_label("Reason").fill("The contract is fixed.")
