@@ -5,6 +5,9 @@ So every transaction that changes a contact or a list also updates the matches, 
 
 A writer of contacts holds the store lock, and a writer of a list shares it. Whichever comes second sees the
 other's changes.
+
+A new list has no statistics, so the planner takes it for empty, and would read all of it for each contact. Scalar
+subqueries with one equality force index lookups, which `= ANY` does not. `IS TRUE` rules out the wrong index.
 """
 
 from collections.abc import Callable, Collection, Mapping
@@ -67,7 +70,7 @@ inserted AS (
 SELECT max(external_id), count(*) FROM page
 """
 # A contact that is on the list by its own address or number needs no row. `Hasher.hash_mention()` makes the
-# counterparts. The scalar subqueries force index lookups, because uncommitted entries have no statistics.
+# counterparts.
 _INSERT_MENTIONS: Final = """
 WITH page AS (
     SELECT id, external_id, full_name_hash, mention_hashes, email_hashes || phone_hashes AS own
@@ -75,30 +78,33 @@ WITH page AS (
 found AS (
     SELECT id, full_name_hash, array_agg(mention) AS hashes FROM page, unnest(mention_hashes) mention
     WHERE coalesce((SELECT true FROM list_entries WHERE list_id = %(list)s AND hash = mention # 1),
-                   (SELECT true FROM list_entries WHERE list_id = %(list)s AND digits_hash = mention LIMIT 1))
+                   (SELECT true FROM list_entries WHERE (list_id = %(list)s) IS TRUE AND digits_hash = mention LIMIT 1))
     GROUP BY id, full_name_hash, own
-    HAVING (SELECT true FROM list_entries WHERE list_id = %(list)s AND hash = ANY (own) LIMIT 1) IS NULL),
+    HAVING (SELECT bool_or((SELECT true FROM list_entries WHERE list_id = %(list)s AND hash = wanted))
+            FROM unnest(own) wanted) IS NULL),
 inserted AS (
     INSERT INTO list_matches (list_id, contact_id, closeness, hashes)
     SELECT %(list)s, id, CASE WHEN {is_released} THEN 'Released' ELSE 'Mention' END, hashes FROM found)
 SELECT max(external_id), count(*) FROM page
 """
 _FIND_LISTED: Final = """
-SELECT hash, hash # 1 FROM list_entries WHERE list_id = %(list)s AND hash = ANY (%(counterparts)s::bigint[])
+SELECT wanted, wanted # 1 FROM unnest(%(counterparts)s::bigint[]) wanted
+WHERE (SELECT true FROM list_entries WHERE list_id = %(list)s AND hash = wanted)
 UNION ALL
-SELECT hash, digits_hash FROM list_entries WHERE list_id = %(list)s AND digits_hash = ANY (%(mentions)s::bigint[])
+SELECT hash, digits_hash FROM list_entries
+WHERE (list_id = %(list)s) IS TRUE AND digits_hash = ANY (%(mentions)s::bigint[])
 """
 _IS_RELEASED: Final = """
 hashes <@ (SELECT r.hashes FROM list_releases r WHERE r.list_id = %(list)s AND r.contact_id = found.id
                                                   AND r.full_name_hash IS NOT DISTINCT FROM found.full_name_hash)"""
 _GIVEN_CONTACTS: Final = "id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL"
 _NEXT_CONTACTS: Final = "tenant_id = %(tenant)s AND external_id > %(after)s ORDER BY external_id LIMIT %(limit)s"
-# The planner has no statistics on uncommitted entries. With a join, it could read all of them for each contact.
 _FOUND_BY_INDEX: Final = """
 SELECT * FROM page, LATERAL (
     SELECT array_agg(DISTINCT hash) AS hashes
-    FROM (SELECT unnest(hash || entry_hashes) AS hash FROM list_entries
-          WHERE list_id = %(list)s AND hash = ANY (exact || near || building)) matched) entries
+    FROM unnest(exact || near || building) wanted,
+         unnest((SELECT hash || entry_hashes FROM list_entries WHERE list_id = %(list)s AND hash = wanted)) hash
+) entries
 """
 # For all contacts, a hash join is three times as fast as those index lookups.
 _FOUND_BY_JOIN: Final = """
