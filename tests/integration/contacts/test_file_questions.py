@@ -324,6 +324,14 @@ def test_filter_that_was_left_on_deletes_no_contact_unasked(tenant: Tenant, choi
     assert read_values(tenant, "email").keys() == kept
 
 
+def test_remembered_read_covers_other_hidden_rows(tenant: Tenant) -> None:
+    import_text(tenant, make_workbook(["ann"], hidden="bo"), "--answer=hidden_rows=read")
+
+    import_text(tenant, make_workbook(["ann"], hidden="cy"))
+
+    assert read_values(tenant, "email").keys() == {"ann", "bo", "cy"}
+
+
 @pytest.mark.parametrize(
     ("given", "write"),
     [
