@@ -3,7 +3,8 @@
 import pytest
 from django.db import transaction
 
-from exports.contacts.list_matches import match_contacts
+from exports.contacts.list_matches import match_contacts, select_candidates
+from exports.contacts.matching.identifiers import Identifiers
 from exports.models import ListMatch
 from exports.sql import execute
 from tests.support.contacts import import_text
@@ -12,7 +13,8 @@ from tests.support.factories import ListFactory, TenantFactory
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
 ENTRIES = 2_000
-CONTACTS = 50
+CONTACTS = 4
+"""So few that no plan gains by reading the whole table once."""
 ENTRIES_READ = """
 SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) + pg_stat_get_xact_tuples_returned(indrelid)
 FROM pg_index WHERE indrelid = 'list_entries'::regclass GROUP BY indrelid
@@ -41,10 +43,12 @@ def test_new_list_is_not_read_once_for_each_contact(kind, write):
     ListFactory.create(tenant=tenant, name="Known", kind=kind, content=write(ENTRIES))
     execute("ANALYZE list_entries", prepare=False)
     register = ListFactory.create(tenant=tenant, kind=kind, content=write(ENTRIES))
+    contacts = tenant.contacts.values_list("id", *Identifiers._fields)
+    added = {number: Identifiers(*hashes) for number, *hashes in contacts}
 
     with transaction.atomic():
         before = count_entries_read()
-        match_contacts(register, tenant.contacts.values_list("id", flat=True))
+        match_contacts(register, select_candidates(register, added))
         read = count_entries_read() - before
 
     assert ListMatch.objects.filter(list=register).count() == CONTACTS / 2
