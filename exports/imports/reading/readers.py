@@ -206,7 +206,8 @@ class WorkbookReader(Reader):
             raise QuestionError(Question.OTHER_SHEETS, summary, note)
         if self.hidden_lines and not self._answers.allows_omissions(Question.HIDDEN_ROWS):
             summary = f"Hidden or filtered rows: {len(self.hidden_lines):,}, first on line {self.hidden_lines[0]:,}."
-            raise QuestionError(Question.HIDDEN_ROWS, summary, "Do the people in them belong to this import?")
+            note = "Do the people in them belong to this import? If not, a full import removes them."
+            raise QuestionError(Question.HIDDEN_ROWS, summary, note)
 
     def get_percent(self) -> int:
         return self._percent
