@@ -73,6 +73,14 @@ def looks_national(text: str) -> bool:
     return "+" not in text and sum(map(str.isdigit, text)) >= MIN_NATIONAL_DIGITS
 
 
+def has_national_number(text: str) -> bool:
+    """Return whether any of the numbers in `text` may lack only its country code."""
+    text = text[: 4 * MAX_TEXT_LENGTH]
+    parts = (part for piece in _SEPARATOR.split(text) for part in _split_at_slashes(piece, country=""))
+    # Without a country, a slash after a national number splits nothing.
+    return any(looks_national(part.partition("+")[0]) for part in parts) and not _MANGLED.search(text)
+
+
 def looks_like_several(text: str) -> bool:
     """Return whether text has the digits of more than one number, whatever their country is."""
     parts = [part for piece in _SEPARATOR.split(text[:MAX_TEXT_LENGTH]) for part in piece.split("/")]

@@ -14,7 +14,7 @@ from exports.choices import DateOrder, FieldType
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import find_emails
 from exports.contacts.normalization import normalize_country, normalize_date
-from exports.contacts.phones import find_phones, looks_national
+from exports.contacts.phones import find_phones, has_national_number
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
@@ -182,7 +182,7 @@ class IdentifierImporter(Importer):
             if len(indexes_by_part["phone"]) > 1:
                 self._check_each_phone(batch, report)
             if phones and "" in country_codes:
-                self._without_country += sum(not row.country and looks_national(row.phone) for _, row in batch)
+                self._without_country += sum(phone_lacks_country(row) for _, row in batch)
 
             if indexes_by_part[CHANGE]:
                 words = _join_cells(rows, indexes_by_part[CHANGE][:1])
@@ -295,7 +295,7 @@ def list_phones(row: Subject) -> list[str]:
 
 
 def phone_lacks_country(row: Subject) -> bool:
-    return not row.country and not row.phone.startswith("+")
+    return not row.country and any(map(has_national_number, row.phone.split(_CELL_SEPARATOR)))
 
 
 def describe_invalid_phone(row: Subject) -> str:

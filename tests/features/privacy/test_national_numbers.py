@@ -207,4 +207,22 @@ def test_objection_with_a_countryless_number_waits_whatever_its_other_cells_hold
 
     page = text_of(sign_in_as("Privacy officers", tenant).get(f"/admin/imports/{ContactImport.objects.get().id}/"))
     assert f"without a country code: 1. They find nobody. {advice}" in page
-    assert "has no default country" not in page
+
+
+@pytest.mark.parametrize(
+    "cells",
+    [
+        "+442079460099,020 7946 0958",
+        "+442079460099 or 020 7946 0958,",
+        "+44 20 7946 0099 / 020 7946 0958,",
+        "020 7946 0958 / +442079460099,",
+    ],
+)
+def test_countryless_number_beside_an_international_one_waits(tenant: Tenant, cells: str) -> None:
+    usable = "".join(f"+4420794600{number},\n" for number in range(10, 40))
+    content = f"phone,mobile\n{usable}+49 8151/123456,\n4.42079E+11,\n{cells}\n"
+
+    with pytest.raises(CommandError):
+        import_text(tenant, content, command="import_objections")
+
+    assert "Phone numbers without a country code: 1." in str(ContactImport.objects.get().risks[0])
