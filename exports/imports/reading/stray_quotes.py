@@ -36,8 +36,9 @@ class StrayQuotes:
             return False
         if self._answers.use(Question.QUOTED_ROWS) == ROWS:
             return True
-        enclosing = [cell for cell in cells if self._delimiter in cell or len(cell.splitlines()) > 1]
-        self._answers.omit(Question.QUOTED_ROWS, repr(enclosing))  # The record's other cells may change every night.
+        # The cells around a note may change every night. Within one line, they are the ones that shift.
+        notes = [cell for cell in cells if len(cell.splitlines()) > 1]
+        self._answers.omit(Question.QUOTED_ROWS, repr(notes or cells))
         if len(self._spans) <= _MAX_NAMED_SPANS:
             last_line = first_line + len(lines) - 1
             self._spans.append(f"lines {first_line:,} to {last_line:,}" if len(lines) > 1 else f"line {first_line:,}")

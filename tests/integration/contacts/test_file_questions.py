@@ -316,7 +316,9 @@ def test_filter_that_was_left_on_deletes_no_contact_unasked(tenant: Tenant, choi
     import_text(tenant, "external_id\nann\nbo\n")
     filtered = make_workbook(["ann"], hidden="bo", elsewhere="notes")
 
-    assert "Hidden or filtered rows: 1" in wait(tenant, filtered, "--full", "--confirm")
+    question = wait(tenant, filtered, "--full", "--confirm")
+    assert "Hidden or filtered rows: 1" in question
+    assert "a full import deletes them" in question
     assert read_values(tenant, "email").keys() == {"ann", "bo"}
 
     import_text(tenant, filtered, "--full", "--confirm", f"--answer=hidden_rows={choice}")
@@ -337,6 +339,7 @@ def test_remembered_read_covers_other_hidden_rows(tenant: Tenant) -> None:
     [
         ("hidden_rows=skip", lambda omitted: make_workbook(["ann"], hidden=omitted)),
         ("quoted_rows=cell", lambda omitted: write_quoted("first", omitted)),
+        ("quoted_rows=cell", 'external_id,Street,City,Opt-out\n{},",",yes\n'.format),
     ],
 )
 def test_remembered_answer_loses_no_other_contact(tenant: Tenant, given: str, write: Any) -> None:

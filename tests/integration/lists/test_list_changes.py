@@ -115,8 +115,7 @@ def test_workbook_with_hidden_entries_waits(centre: CallCentre) -> None:
 
     assert (record.status, record.detail) == (
         "Waiting",
-        "Hidden or filtered rows: 1, first on line 2. Do the people in them belong to this import?"
-        " If not, a full import removes them.",
+        "Hidden or filtered rows: 1, first on line 2. Do the people in them belong to this import?",
     )
 
 
