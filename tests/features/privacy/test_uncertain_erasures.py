@@ -6,8 +6,8 @@ from django.core.management import CommandError
 from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.import_settings import AUTOMATIC
-from exports.imports.field_changes import request_conversion
-from exports.models import Contact, ContactImport, FeedEvent, Selection
+from exports.imports.field_changes import request_conversion, request_deletion
+from exports.models import Contact, ContactField, ContactImport, FeedEvent, Selection
 from exports.notifications import watch
 from tests.support.console.pages import submit_form, text_of
 from tests.support.constants import ALIASES
@@ -77,11 +77,15 @@ def test_stranger_is_kept_and_returns_after_someone_else(letter_shop, case, is_i
     assert receive(letter_shop) == {"bo", "cy"}
 
 
+def convert(field, field_type):
+    return request_conversion(field, field_type, AUTOMATIC, "user:cy")
+
+
 def test_further_address_does_not_become_the_contacts_own_when_its_field_becomes_text(letter_shop):
     details, *lines = STRANGERS["assistant's email"]
     upload(letter_shop, *lines)
     field = get_fields(letter_shop.tenant.id)["assistant_email"]
-    conversion = request_conversion(field, FieldType.TEXT, AUTOMATIC, "user:cy")
+    conversion = convert(field, FieldType.TEXT)
     run_imports()
     submit_form(letter_shop.sign_in_as("Contact managers"), f"/admin/imports/{conversion.id}/", action="confirm")
     run_imports()
@@ -90,6 +94,32 @@ def test_further_address_does_not_become_the_contacts_own_when_its_field_becomes
     record_over_rest(letter_shop, "Erasure", **details)
 
     assert list_stored() == {"bo"}
+
+
+@pytest.mark.parametrize("change", ["delete", "convert"])
+def test_further_address_does_not_become_the_contacts_own_when_the_first_field_goes(letter_shop, change):
+    details, *lines = STRANGERS["assistant's email"]
+    upload(letter_shop, *lines)
+
+    field = get_fields(letter_shop.tenant.id)["email"]
+    record = request_deletion(field, "user:cy") if change == "delete" else convert(field, FieldType.TEXT)
+    run_imports()
+
+    record.refresh_from_db()
+    assert (record.status, "“Assistant email” would replace “Email”" in record.detail) == ("Failed", True)
+    record_over_rest(letter_shop, "Erasure", **details)
+    assert list_stored() == {"bo"}
+
+
+def test_earlier_field_does_not_become_the_first_email_field(letter_shop):
+    upload(letter_shop, f"{NAMED},Assistant,Email,Work email", "bo,Bo,Berg,Ann,bo@example.org,bo@example.com")
+    ContactField.objects.filter(key="email").update(type=FieldType.TEXT)
+
+    record = convert(get_fields(letter_shop.tenant.id)["assistant"], FieldType.EMAIL)
+    run_imports()
+
+    record.refresh_from_db()
+    assert "convert “Work email” to text first" in record.detail
 
 
 @pytest.mark.parametrize("case", STRANGERS)
