@@ -148,8 +148,9 @@ def list_national_forms(number: str) -> list[str]:
 
 
 def list_readings(text: str) -> set[str]:
-    """Return what a national number is in each country where it is possible, in E.164."""
-    return {number for country in phonenumbers.SUPPORTED_REGIONS if (number := normalize_phone(text, country))}
+    """Return what the national numbers in `text` are in each country where they are possible, in E.164."""
+    readings = {number for country in phonenumbers.SUPPORTED_REGIONS for number in find_phones(text, country)}
+    return readings - set(find_phones(text))
 
 
 def list_forms(number: str) -> list[str]:

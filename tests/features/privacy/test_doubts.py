@@ -403,6 +403,32 @@ def test_national_number_finds_a_later_contact_that_has_its_country_code(letter_
     assert receive(letter_shop) == {"bo"}
 
 
+@pytest.mark.parametrize(
+    ("record", "phone"),
+    [
+        (record_over_rest, "+49 30 1234567, 0113 496 0002"),
+        (record_in_console, "0113 496 0002; +49 30 1234567"),
+        (record_over_rest, "+49 30 1234567, 030 1234567, 0113 496 0002"),
+        (record_over_rest, "0113 496 0002 or 030 1234567"),
+    ],
+)
+def test_national_number_counts_beside_another_number(letter_shop, record, phone):
+    rows = ["ann,ann@example.org,+49 30 1234567", "copy,,+44 113 496 0002", "old,,0113 496 0002"]
+    upload(letter_shop, "ID,Email,Phone", *rows, "bo,,+44 113 496 0003")
+    record(letter_shop, email="ann@example.org", phone=phone)
+
+    assert receive(letter_shop) == {"bo"}
+
+
+def test_request_with_two_numbers_can_be_retried_after_an_import(letter_shop):
+    body = {"id": str(uuid4()), "phone": "+49 30 1234567, 0113 496 0002"}
+    record_over_rest(letter_shop, **body)
+    upload(letter_shop, "ID,Phone", "ann,+44 113 496 0002", "bo,+44 113 496 0003")
+
+    assert post(letter_shop, "privacy-requests/", kind="Objection", **body).status_code == 200
+    assert receive(letter_shop) == {"bo"}
+
+
 def guess_from_contacts(shop):
     upload(shop, "ID,Phone", "ann,+55 11 3496 0002", "bo,")
     return partial(record_over_rest, shop, phone="0113 496 0002")
