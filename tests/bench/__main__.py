@@ -33,6 +33,8 @@ def main(arguments: Sequence[str]) -> int:
     """
     options = _parse(arguments)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
+    file = options.results / f"bench-{time.strftime('%Y%m%d-%H%M%S')}.json"
+    results = []
     try:
         with Stack(options.directory, postgres_options=DURABLE, report=_print) as stack:
             sizes = Sizes(options.jobs, options.rows, options.small_rows or options.rows // 20, options.megabytes)
@@ -40,14 +42,16 @@ def main(arguments: Sequence[str]) -> int:
             set_up_django(bench.values)
             if parts.CONSOLE in options.parts:
                 load_console()
-            results = [_measure(name, bench) for name in options.parts or parts.DEFAULT]
+            for name in options.parts or parts.DEFAULT:
+                results.append(_measure(name, bench))
+                # A full run takes over an hour, so one that is interrupted keeps its finished parts.
+                machine = write_results(file, results, sizes)
     except DevstackError as error:
         _print(str(error))
         return 1
     except KeyboardInterrupt:
         return INTERRUPTED
-    file = options.results / f"bench-{time.strftime('%Y%m%d-%H%M%S')}.json"
-    _print(f"\n{write_results(file, results, sizes)}\n\n{format_table(results)}\n\n{file}")
+    _print(f"\n{machine}\n\n{format_table(results)}\n\n{file}")
     if speeds := find_speeds(results):
         chart = file.with_suffix(".svg")
         chart.write_text(draw_chart(speeds), encoding="utf-8")
