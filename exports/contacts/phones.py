@@ -75,7 +75,7 @@ def looks_national(text: str) -> bool:
 
 def has_national_number(text: str) -> bool:
     """Return whether any of the numbers in `text` may lack only its country code."""
-    text = text[: 4 * MAX_TEXT_LENGTH]
+    text = _clean(text[: 4 * MAX_TEXT_LENGTH])
     parts = (part for piece in _SEPARATOR.split(text) for part in _split_at_slashes(piece, country=""))
     # Without a country, a slash after a national number splits nothing.
     return any(looks_national(part.partition("+")[0]) for part in parts) and not _MANGLED.search(text)
@@ -174,10 +174,7 @@ def _parse_all(text: str, country: str) -> list[str | None]:
     if _PLAIN.fullmatch(text) and (number := _parse_common(text.translate(_PUNCTUATION), country)):
         return [number]
 
-    text = "".join(char for char in unicodedata.normalize("NFKC", text) if unicodedata.category(char) != "Cf")
-    text = _EXTENSION.sub("", text.strip().removeprefix("'"))
-    if match := _FLOAT.fullmatch(text):  # written by a program that took the number for a quantity
-        text = match[1]
+    text = _clean(text)
     if _MANGLED.search(text):
         return [None]
 
@@ -194,6 +191,15 @@ def _parse_all(text: str, country: str) -> list[str | None]:
                 # What is left of "0800 123 TAXI" has a possible length, so next to words a number must be valid.
                 numbers.append(_parse_to_e164(part, country, is_strict=len(pieces) > 1))
     return numbers
+
+
+def _clean(text: str) -> str:
+    """Remove an extension, and what keyboards and spreadsheets add to a number."""
+    text = "".join(char for char in unicodedata.normalize("NFKC", text) if unicodedata.category(char) != "Cf")
+    text = _EXTENSION.sub("", text.strip().removeprefix("'"))
+    if match := _FLOAT.fullmatch(text):  # written by a program that took the number for a quantity
+        return match[1]
+    return text
 
 
 def _split_at_slashes(text: str, country: str) -> list[str]:

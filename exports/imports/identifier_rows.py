@@ -182,7 +182,7 @@ class IdentifierImporter(Importer):
             if len(indexes_by_part["phone"]) > 1:
                 self._check_each_phone(batch, report)
             if phones and "" in country_codes:
-                self._without_country += sum(phone_lacks_country(row) for _, row in batch)
+                self._check_countries(batch, report)
 
             if indexes_by_part[CHANGE]:
                 words = _join_cells(rows, indexes_by_part[CHANGE][:1])
@@ -223,6 +223,13 @@ class IdentifierImporter(Importer):
             if any(found) and not all(found):
                 report.remark(line, "Ignored a value: one of the phone numbers is not valid.")
                 self._partly_unusable += 1
+
+    def _check_countries(self, batch: list[tuple[int, Subject]], report: Report) -> None:
+        for line, row in batch:
+            if phone_lacks_country(row):
+                self._without_country += 1
+                if list_phones(row):  # The importer itself reports a row without any usable number.
+                    report.remark(line, f"Ignored a value: {describe_invalid_phone(row)}.", lacks_country=True)
 
     def check_rows(self, report: Report) -> None:
         """Ask for confirmation if rows may have been left out wrongly, because those people would still be exported."""

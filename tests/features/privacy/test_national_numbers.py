@@ -216,6 +216,8 @@ def test_objection_with_a_countryless_number_waits_whatever_its_other_cells_hold
         "+442079460099 or 020 7946 0958,",
         "+44 20 7946 0099 / 020 7946 0958,",
         "020 7946 0958 / +442079460099,",
+        "+442079460099,2079460958.0",
+        "+442079460099,020\uff0d7946\uff0d0958",
     ],
 )
 def test_countryless_number_beside_an_international_one_waits(tenant: Tenant, cells: str) -> None:
@@ -225,4 +227,6 @@ def test_countryless_number_beside_an_international_one_waits(tenant: Tenant, ce
     with pytest.raises(CommandError):
         import_text(tenant, content, command="import_objections")
 
-    assert "Phone numbers without a country code: 1." in str(ContactImport.objects.get().risks[0])
+    record = ContactImport.objects.get()
+    assert "Phone numbers without a country code: 1." in str(record.risks[0])
+    assert [problem.line for problem in record.problems if problem.lacks_country] == [34]
