@@ -206,9 +206,8 @@ class WorkbookReader(Reader):
             raise QuestionError(Question.OTHER_SHEETS, summary, note)
         if self.hidden_lines and not self._answers.allows_omissions(Question.HIDDEN_ROWS):
             summary = f"Hidden or filtered rows: {len(self.hidden_lines):,}, first on line {self.hidden_lines[0]:,}."
-            note = "Do the people in them belong to this import?"
-            if not self._answers.needs_every_row:
-                note += " If not, a full import deletes them."
+            effect = "they can still be exported" if self._answers.needs_every_row else "a full import deletes them"
+            note = f"Do the people in them belong to this import? If not, {effect}."
             raise QuestionError(Question.HIDDEN_ROWS, summary, note)
 
     def get_percent(self) -> int:

@@ -113,9 +113,10 @@ def test_workbook_with_hidden_entries_waits(centre: CallCentre) -> None:
 
     record = import_file(centre.tenant.id, file, created_by="cron", target=ImportTarget.LIST, target_list=target)
 
-    assert (record.status, record.detail) == (
-        "Waiting",
-        "Hidden or filtered rows: 1, first on line 2. Do the people in them belong to this import?",
+    assert record.status == "Waiting"
+    assert record.detail == (
+        "Hidden or filtered rows: 1, first on line 2. Do the people in them belong to this import?"
+        " If not, they can still be exported."
     )
 
 
