@@ -196,7 +196,8 @@ def test_database_of_this_version_can_be_recorded(
 
 def test_every_released_migration_is_in_a_dump() -> None:
     released = re.findall(r"migrations/(\d\w+)\.py", dumps.CHECKSUMS.read_text(encoding="utf-8"))
-    dumped = "".join((dumps.RELEASES / f"{version}.sql").read_text(encoding="utf-8") for version in DUMPED)
+    # DUMPED lacks a dump that this run has just recorded.
+    dumped = "".join(file.read_text(encoding="utf-8") for file in dumps.RELEASES.glob("*.sql"))
 
     assert released
     assert [name for name in released if f"'{name}'" not in dumped] == [], "Run `make release-data`."
