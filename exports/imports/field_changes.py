@@ -269,21 +269,7 @@ def _get_changeable_field(tenant_id: UUID, settings: ImportSettings) -> ContactF
         raise ContactDataError(_OUTDATED)
     if settings.field_role is None:  # A role changes no cell of a file.
         _require_rewritable(field)
-        _require_same_own_emails(field, None if settings.deletes_field else settings.field_types[field.key])
     return field
-
-
-def _require_same_own_emails(field: ContactField, new_type: FieldType | None) -> None:
-    """Refuse a change that would put another email field first. It may hold an assistant's or a spouse's address."""
-    fields = get_fields(field.tenant_id).values()
-    before = [each for each in fields if each.type == FieldType.EMAIL]
-    after = [each for each in fields if (new_type if each == field else each.type) == FieldType.EMAIL]
-    if before and after and before[0] != after[0]:
-        further = after[0] if before[0] == field else before[0]
-        raise ContactDataError(
-            f"“{after[0].label}” would replace “{before[0].label}” as the address that erases a contact "
-            f"without asking. If you mean that, convert “{further.label}” to text first."
-        )
 
 
 def _require_rewritable(field: ContactField) -> None:

@@ -1,6 +1,7 @@
 """Finds a contact's identifiers among its values, so that they can be hashed."""
 
 from collections.abc import Iterable, Mapping
+from typing import Final
 
 from exports.choices import FieldType, IdentifierKind
 from exports.contacts.fields import get_roles
@@ -11,13 +12,18 @@ from exports.contacts.phones import find_phones, list_forms
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactField
 
+_OWN_EMAIL: Final = 0
+"""The index of the built-in email field. Any other may hold an assistant's or a spouse's address."""
+
 
 class IdentifierReader:
     """Finds the identifiers in contacts' values, by the types and roles of a tenant's fields."""
 
     def __init__(self, hasher: Hasher, fields: Mapping[str, ContactField]) -> None:
         self._hasher = hasher
-        self._emails = list(index_fields(fields.values(), FieldType.EMAIL))
+        emails = index_fields(fields.values(), FieldType.EMAIL)
+        self._has_own_email = _OWN_EMAIL in emails
+        self._further_emails = [index for index in emails if index != _OWN_EMAIL]
         self._phones = list(index_fields(fields.values(), FieldType.PHONE))
         self._get_texts = make_getter([index for index in index_fields(fields.values(), FieldType.TEXT) if index >= 0])
         self._country = min(index_fields(fields.values(), FieldType.COUNTRY), default=None)
@@ -62,7 +68,7 @@ class IdentifierReader:
         hasher = self._hasher
         own_hashes = [hasher.hash(IdentifierKind.EMAIL, email) for email in own_emails]
         other_hashes = []
-        for index in self._emails[1:]:
+        for index in self._further_emails:
             if further := originals[index]:
                 other_hashes += [value for value in hasher.hash_emails(further) if value not in own_hashes]
         return Traits(
@@ -103,7 +109,7 @@ class IdentifierReader:
         emails = []
         if "@" in external_id:
             emails += find_emails(external_id)
-        if self._emails and (text := originals[self._emails[0]]):
+        if self._has_own_email and (text := originals[_OWN_EMAIL]):
             emails += find_emails(text)
         return emails
 

@@ -7,7 +7,7 @@ from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.import_settings import AUTOMATIC
 from exports.imports.field_changes import request_conversion, request_deletion
-from exports.models import Contact, ContactField, ContactImport, FeedEvent, Selection
+from exports.models import Contact, ContactImport, FeedEvent, Selection
 from exports.notifications import watch
 from tests.support.console.pages import submit_form, text_of
 from tests.support.constants import ALIASES
@@ -81,15 +81,19 @@ def convert(field, field_type):
     return request_conversion(field, field_type, AUTOMATIC, "user:cy")
 
 
+def complete(shop, change):
+    run_imports()
+    submit_form(shop.sign_in_as("Contact managers"), f"/admin/imports/{change.id}/", action="confirm")
+    run_imports()
+    change.refresh_from_db()
+    assert change.status == "Completed"
+
+
 def test_further_address_does_not_become_the_contacts_own_when_its_field_becomes_text(letter_shop):
     details, *lines = STRANGERS["assistant's email"]
     upload(letter_shop, *lines)
     field = get_fields(letter_shop.tenant.id)["assistant_email"]
-    conversion = convert(field, FieldType.TEXT)
-    run_imports()
-    submit_form(letter_shop.sign_in_as("Contact managers"), f"/admin/imports/{conversion.id}/", action="confirm")
-    run_imports()
-    assert get_fields(letter_shop.tenant.id)[field.key].type == FieldType.TEXT
+    complete(letter_shop, convert(field, FieldType.TEXT))
 
     record_over_rest(letter_shop, "Erasure", **details)
 
@@ -97,29 +101,21 @@ def test_further_address_does_not_become_the_contacts_own_when_its_field_becomes
 
 
 @pytest.mark.parametrize("change", ["delete", "convert"])
-def test_further_address_does_not_become_the_contacts_own_when_the_first_field_goes(letter_shop, change):
+@pytest.mark.parametrize("is_imported_first", [True, False])
+def test_further_address_does_not_become_the_contacts_own_when_the_email_field_goes(
+    letter_shop, change, is_imported_first
+):
     details, *lines = STRANGERS["assistant's email"]
-    upload(letter_shop, *lines)
+    if is_imported_first:
+        upload(letter_shop, *lines)
 
     field = get_fields(letter_shop.tenant.id)["email"]
-    record = request_deletion(field, "user:cy") if change == "delete" else convert(field, FieldType.TEXT)
-    run_imports()
-
-    record.refresh_from_db()
-    assert (record.status, "“Assistant email” would replace “Email”" in record.detail) == ("Failed", True)
+    complete(letter_shop, request_deletion(field, "user:cy") if change == "delete" else convert(field, FieldType.TEXT))
+    if not is_imported_first:
+        upload(letter_shop, *lines)
     record_over_rest(letter_shop, "Erasure", **details)
+
     assert list_stored() == {"bo"}
-
-
-def test_earlier_field_does_not_become_the_first_email_field(letter_shop):
-    upload(letter_shop, f"{NAMED},Assistant,Email,Work email", "bo,Bo,Berg,Ann,bo@example.org,bo@example.com")
-    ContactField.objects.filter(key="email").update(type=FieldType.TEXT)
-
-    record = convert(get_fields(letter_shop.tenant.id)["assistant"], FieldType.EMAIL)
-    run_imports()
-
-    record.refresh_from_db()
-    assert "convert “Work email” to text first" in record.detail
 
 
 @pytest.mark.parametrize("case", STRANGERS)
