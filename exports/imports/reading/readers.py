@@ -206,7 +206,9 @@ class WorkbookReader(Reader):
             raise QuestionError(Question.OTHER_SHEETS, summary, note)
         if self.hidden_lines and not self._answers.allows_omissions(Question.HIDDEN_ROWS):
             summary = f"Hidden or filtered rows: {len(self.hidden_lines):,}, first on line {self.hidden_lines[0]:,}."
-            effect = "they can still be exported" if self._answers.needs_every_row else "a full import deletes them"
+            effect = "their opt-outs are not read, and a full import deletes them"
+            if self._answers.needs_every_row:
+                effect = "they can still be exported"
             note = f"Do the people in them belong to this import? If not, {effect}."
             raise QuestionError(Question.HIDDEN_ROWS, summary, note)
 

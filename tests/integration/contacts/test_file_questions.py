@@ -318,7 +318,7 @@ def test_filter_that_was_left_on_deletes_no_contact_unasked(tenant: Tenant, choi
 
     question = wait(tenant, filtered, "--full", "--confirm")
     assert "Hidden or filtered rows: 1" in question
-    assert "a full import deletes them" in question
+    assert "their opt-outs are not read, and a full import deletes them" in question
     assert read_values(tenant, "email").keys() == {"ann", "bo"}
 
     import_text(tenant, filtered, "--full", "--confirm", f"--answer=hidden_rows={choice}")
