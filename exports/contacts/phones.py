@@ -28,6 +28,13 @@ _MANGLED: Final = re.compile(
 _SEPARATOR: Final = re.compile(r"[^\d\s()\[\]./+\u2010-\u2015\u2212-]+|[\r\n]|(?<=\d)[\s(]*(?=\+)")
 _NON_DIGITS: Final = re.compile(r"\D")
 _EXTENSION: Final = re.compile(r"\W*(x|ext|extension|#)\W*\d{1,6}\W*$", re.IGNORECASE)
+_INNER_EXTENSION: Final = re.compile(r"(?<=\d)\W*(x|ext|extension|#)\W*\d{1,6}(?=\s*/(\W*\d){7})", re.IGNORECASE)
+"""An extension before a slash and a second number, of which it would pass for the area code."""
+_OTHER_DIGITS: Final = re.compile(
+    r"(19|20)\d\d-[01]\d-[0-3]\d|[0-3]?\d[./][0-3]?\d[./](19|20)\d\d"  # a date
+    r"|[012]?\d\.[0-5]\d ?[-\u2013] ?[012]?\d\.[0-5]\d"  # opening hours
+    r"|[0\W]+"  # a placeholder
+)
 _OTHER_FORMS: Final = (
     (re.compile(r"(\+55\d\d)9([6-9]\d{7})"), r"\1\2"),  # Brazil's mobile numbers gained a ninth digit by 2016.
     (re.compile(r"(\+55\d\d)([6-9]\d{7})"), r"\g<1>9\2"),
@@ -73,12 +80,18 @@ def looks_national(text: str) -> bool:
     return "+" not in text and sum(map(str.isdigit, text)) >= MIN_NATIONAL_DIGITS
 
 
-def has_national_number(text: str) -> bool:
-    """Return whether any of the numbers in `text` may lack only its country code."""
+def list_national_numbers(text: str) -> list[str]:
+    """Return the parts of `text` that may be numbers, and lack only their country code."""
     text = _clean(text[: 4 * MAX_TEXT_LENGTH])
-    parts = (part for piece in _SEPARATOR.split(text) for part in _split_at_slashes(piece, country=""))
-    # Without a country, a slash after a national number splits nothing.
-    return any(looks_national(part.partition("+")[0]) for part in parts) and not _MANGLED.search(text)
+    if _MANGLED.search(text):
+        return []
+    numbers = []
+    for piece in _SEPARATOR.split(text):
+        for part in _split_at_slashes(piece, country=""):
+            number = part.partition("+")[0]  # Without a country, a slash after a national number splits nothing.
+            if looks_national(number) and not _OTHER_DIGITS.fullmatch(piece.strip(" ()[].")):
+                numbers.append(number)
+    return numbers
 
 
 def looks_like_several(text: str) -> bool:
@@ -194,9 +207,10 @@ def _parse_all(text: str, country: str) -> list[str | None]:
 
 
 def _clean(text: str) -> str:
-    """Remove an extension, and what keyboards and spreadsheets add to a number."""
+    """Remove extensions, and what keyboards and spreadsheets add to a number."""
     text = "".join(char for char in unicodedata.normalize("NFKC", text) if unicodedata.category(char) != "Cf")
     text = _EXTENSION.sub("", text.strip().removeprefix("'"))
+    text = _INNER_EXTENSION.sub("", text)
     if match := _FLOAT.fullmatch(text):  # written by a program that took the number for a quantity
         return match[1]
     return text

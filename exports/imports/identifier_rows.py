@@ -14,7 +14,7 @@ from exports.choices import DateOrder, FieldType
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import find_emails
 from exports.contacts.normalization import normalize_country, normalize_date
-from exports.contacts.phones import find_phones, has_national_number
+from exports.contacts.phones import find_phones, list_national_numbers
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
@@ -302,7 +302,7 @@ def list_phones(row: Subject) -> list[str]:
 
 
 def phone_lacks_country(row: Subject) -> bool:
-    return not row.country and any(map(has_national_number, row.phone.split(_CELL_SEPARATOR)))
+    return not row.country and any(map(list_national_numbers, row.phone.split(_CELL_SEPARATOR)))
 
 
 def describe_invalid_phone(row: Subject) -> str:

@@ -34,7 +34,7 @@ from exports.admin.base.views import FormPage
 from exports.admin.privacy.disclosures import MAX_LOADED, download_personal_data, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
 from exports.contacts.fields import get_fields
-from exports.contacts.phones import has_national_number
+from exports.contacts.phones import list_national_numbers
 from exports.contacts.search import find_by_name, split_terms
 from exports.models import Contact, PrivacyLink, PrivacyRequest, RequestKind, Tenant
 from exports.models.audit import format_contact_numbers
@@ -277,7 +277,7 @@ class SearchView(FormPage[Any]):
             "asks_about_shared": subject.allow_shared,
             "sections": sections,
             "has_matches": bool(matched_tenants),
-            "has_national_number": has_national_number(subject.phone),
+            "has_national_number": bool(list_national_numbers(subject.phone)),
             "checked": self._get_selected(found, confirmation),
             "checked_tenants": checked_tenants,
             "privacy_requests": earlier_requests,

@@ -410,6 +410,7 @@ def test_national_number_finds_a_later_contact_that_has_its_country_code(letter_
         (record_in_console, "0113 496 0002; +49 30 1234567"),
         (record_over_rest, "+49 30 1234567, 030 1234567, 0113 496 0002"),
         (record_over_rest, "0113 496 0002 or 030 1234567"),
+        (record_over_rest, "+49 30 1234567 ext. 5 / 0113 496 0002"),
     ],
 )
 def test_national_number_counts_beside_another_number(letter_shop, record, phone):
@@ -418,6 +419,14 @@ def test_national_number_counts_beside_another_number(letter_shop, record, phone
     record(letter_shop, email="ann@example.org", phone=phone)
 
     assert receive(letter_shop) == {"bo"}
+
+
+@pytest.mark.parametrize("remark", ["(since 01.02.2023)", "(added 2024-03-12)", "(Mon-Fri 9.00-17.00)"])
+def test_remark_beside_a_number_leaves_out_no_stranger(letter_shop, remark):
+    upload(letter_shop, "ID,Phone", "ann,+49 30 1234567", f"bo,+44 113 496 0003 {remark}", "dan,+45 20 24 03 12")
+    record_over_rest(letter_shop, phone=f"+49 30 1234567 {remark}")
+
+    assert receive(letter_shop) == {"bo", "dan"}
 
 
 def test_request_with_two_numbers_can_be_retried_after_an_import(letter_shop):

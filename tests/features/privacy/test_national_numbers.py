@@ -222,11 +222,12 @@ def test_objection_with_a_countryless_number_waits_whatever_its_other_cells_hold
 )
 def test_countryless_number_beside_an_international_one_waits(tenant: Tenant, cells: str) -> None:
     usable = "".join(f"+4420794600{number},\n" for number in range(10, 40))
-    content = f"phone,mobile\n{usable}+49 8151/123456,\n4.42079E+11,\n{cells}\n"
+    remarks = "+442079460097 (since 2021-03-04),0000000000\n+442079460098 (new 4.3.2021),Mon-Fri 9.00-17.00\n"
+    content = f"phone,mobile\n{usable}{remarks}+49 8151/123456,\n4.42079E+11,\n{cells}\n"
 
     with pytest.raises(CommandError):
         import_text(tenant, content, command="import_objections")
 
     record = ContactImport.objects.get()
     assert "Phone numbers without a country code: 1." in str(record.risks[0])
-    assert [problem.line for problem in record.problems if problem.lacks_country] == [34]
+    assert [problem.line for problem in record.problems if problem.lacks_country] == [36]

@@ -15,9 +15,11 @@ MOBILE = "+491712345678"
     [
         "+49 171 2345678 Handy",
         "Tel.: 0171 / 234 56 78",
+        "Tel./Fax 0171 / 234 56 78",
         "(0171) 2345678 (privat, ab 18 Uhr)",
         "+49 (0)171/2345678",
         "0171-2345678 ext. 12",
+        "0171-2345678 ext. 12 / 13",
         "491712345678.0",
         "1712345678",
         "'+491712345678",
@@ -54,7 +56,7 @@ def test_placeholder_of_zeros_is_invalid(text: str, country: str) -> None:
     assert normalize_phone(text, country) is None
 
 
-@pytest.mark.parametrize("separator", [" / ", ", ", " oder ", "\n", " (office); ", " ::: ", " "])
+@pytest.mark.parametrize("separator", [" / ", ", ", " oder ", "\n", " (office); ", " ::: ", " ", " ext. 5 / "])
 def test_every_number_in_a_cell_is_found(separator: str) -> None:
     assert find_phones(f"030 123456{separator}+49 171 2345678", "DE") == ["+4930123456", MOBILE]
 
