@@ -27,9 +27,10 @@ _MANGLED: Final = re.compile(
 )
 _SEPARATOR: Final = re.compile(r"[^\d\s()\[\]./+\u2010-\u2015\u2212-]+|[\r\n]|(?<=\d)[\s(]*(?=\+)")
 _NON_DIGITS: Final = re.compile(r"\D")
-_EXTENSION: Final = re.compile(r"\W*(x|ext|extension|#)\W*\d{1,6}\W*$", re.IGNORECASE)
-_INNER_EXTENSION: Final = re.compile(r"(?<=\d)\W*(x|ext|extension|#)\W*\d{1,6}(?=\s*/(\W*\d){7})", re.IGNORECASE)
-"""An extension before a slash and a second number, of which it would pass for the area code."""
+_EXTENSION: Final = r"(?<!\W)\W*(x|ext|extension|#)\W*+\d{1,6}"
+_LAST_EXTENSION: Final = re.compile(rf"{_EXTENSION}\W*$", re.IGNORECASE)
+_INNER_EXTENSION: Final = re.compile(rf"(?<=\d){_EXTENSION}\s*/(?=[\s(+]*(\d[\s()./-]*){{9}})", re.IGNORECASE)
+"""An extension before a slash and a whole number. Before fewer digits, it is an area code, as in "#0171/2345678"."""
 _OTHER_DIGITS: Final = re.compile(
     r"(19|20)\d\d-[01]\d-[0-3]\d|[0-3]?\d[./][0-3]?\d[./](19|20)\d\d"  # a date
     r"|[012]?\d\.[0-5]\d ?[-\u2013] ?[012]?\d\.[0-5]\d"  # opening hours
@@ -85,13 +86,8 @@ def list_national_numbers(text: str) -> list[str]:
     text = _clean(text[: 4 * MAX_TEXT_LENGTH])
     if _MANGLED.search(text):
         return []
-    numbers = []
-    for piece in _SEPARATOR.split(text):
-        for part in _split_at_slashes(piece, country=""):
-            number = part.partition("+")[0]  # Without a country, a slash after a national number splits nothing.
-            if looks_national(number) and not _OTHER_DIGITS.fullmatch(piece.strip(" ()[].")):
-                numbers.append(number)
-    return numbers
+    parts = [part for piece in _SEPARATOR.split(text) for part in _split_at_slashes(piece, country="")]
+    return [part for part in parts if looks_national(part) and not _OTHER_DIGITS.fullmatch(part.strip(" ()[]."))]
 
 
 def looks_like_several(text: str) -> bool:
@@ -209,8 +205,8 @@ def _parse_all(text: str, country: str) -> list[str | None]:
 def _clean(text: str) -> str:
     """Remove extensions, and what keyboards and spreadsheets add to a number."""
     text = "".join(char for char in unicodedata.normalize("NFKC", text) if unicodedata.category(char) != "Cf")
-    text = _EXTENSION.sub("", text.strip().removeprefix("'"))
-    text = _INNER_EXTENSION.sub("", text)
+    text = _LAST_EXTENSION.sub("", text.strip().removeprefix("'"))
+    text = _INNER_EXTENSION.sub(";", text)
     if match := _FLOAT.fullmatch(text):  # written by a program that took the number for a quantity
         return match[1]
     return text
@@ -221,12 +217,18 @@ def _split_at_slashes(text: str, country: str) -> list[str]:
     parts = text.split("/")
     numbers = parts[:1]
     for part in parts[1:]:
-        number = _try_parse(numbers[-1], country)
-        if number and len(str(number.national_number)) >= MIN_NATIONAL_DIGITS and _is_possible(number):
+        if "+" in part or _is_whole(numbers[-1], country):
             numbers.append(part)
         else:
-            numbers[-1] += f" {part}"
+            numbers[-1] += f"/{part}"
     return numbers if len(numbers) > 1 else [text]
+
+
+def _is_whole(text: str, country: str) -> bool:
+    number = _try_parse(text, country)
+    if number is None:  # Without its country, only its length tells a number from an area code.
+        return len(keep_digits(text).lstrip("0")) >= _MIN_UNPREFIXED_DIGITS
+    return len(str(number.national_number)) >= MIN_NATIONAL_DIGITS and _is_possible(number)
 
 
 def _parse_to_e164(text: str, country: str, *, is_strict: bool) -> str | None:

@@ -411,6 +411,8 @@ def test_national_number_finds_a_later_contact_that_has_its_country_code(letter_
         (record_over_rest, "+49 30 1234567, 030 1234567, 0113 496 0002"),
         (record_over_rest, "0113 496 0002 or 030 1234567"),
         (record_over_rest, "+49 30 1234567 ext. 5 / 0113 496 0002"),
+        (record_over_rest, "+49 30 1234567 / 0113/496 0002 / 030 1234567"),
+        (record_over_rest, "0113 496 0002 / +49 30 1234567"),
     ],
 )
 def test_national_number_counts_beside_another_number(letter_shop, record, phone):

@@ -5,7 +5,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from exports.contacts.phones import find_phones, normalize_phone
+from exports.contacts.phones import find_phones, keep_digits, list_national_numbers, normalize_phone
 
 MOBILE = "+491712345678"
 
@@ -88,3 +88,21 @@ def test_fast_path_agrees_with_the_full_parser(country: str, data: st.DataObject
     text = prefix + data.draw(st.text("0123456789", min_size=6, max_size=12))
 
     assert normalize_phone(text, country) == normalize_phone(f"{text}\t", country)  # the tab rules out the fast path
+
+
+@pytest.mark.parametrize("text", ["Phone 1 #0171/2345678", "030 123456 x 0171/2345678; 030 654321"])
+def test_area_code_is_not_taken_for_an_extension(text: str) -> None:
+    assert MOBILE in find_phones(text, "DE")
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("0171/2345678 x12 / 020 7946 0958", ["01712345678", "02079460958"]),
+        ("555 1234 / +49 30 1234567 / 020 7946 0958", ["5551234", "02079460958"]),
+        ("+44 20 7946 0097 / 2024-03-12", []),
+        ("+44 20 7946 0097 (since 4/3/2021)", []),
+    ],
+)
+def test_national_numbers_are_split_only_at_slashes_between_them(text: str, expected: list[str]) -> None:
+    assert list(map(keep_digits, list_national_numbers(text))) == expected
