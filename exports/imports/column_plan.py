@@ -33,7 +33,7 @@ class ChosenValues(NamedTuple):
 
     values: dict[str, str]
     """The first value of each field, by key."""
-    unstored: list[tuple[FieldType, str]]
+    unstored: list[tuple[str, str]]
     complete: list[str]
     surplus_keys: list[str]
     """The field's key, for each cell with a value that is not stored."""
@@ -129,7 +129,7 @@ class ColumnPlan:
             if not chosen.get(key):
                 chosen[key] = first
             if more or (first and first != chosen[key]):
-                unstored += [(column.type, value) for value in text.split(VALUE_SEPARATOR)]
+                unstored += [(key, value) for value in text.split(VALUE_SEPARATOR)]
                 surplus_keys.append(key)
         return ChosenValues(chosen, unstored, complete, surplus_keys)
 

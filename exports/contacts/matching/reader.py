@@ -21,6 +21,7 @@ class IdentifierReader:
 
     def __init__(self, hasher: Hasher, fields: Mapping[str, ContactField]) -> None:
         self._hasher = hasher
+        self._fields = fields
         emails = index_fields(fields.values(), FieldType.EMAIL)
         self._has_own_email = _OWN_EMAIL in emails
         self._further_emails = [index for index in emails if index != _OWN_EMAIL]
@@ -40,7 +41,7 @@ class IdentifierReader:
         mentions: Iterable[str],
         *,
         country: str = "",
-        unstored: Iterable[tuple[FieldType, str]] = (),
+        unstored: Iterable[tuple[str, str]] = (),
     ) -> Traits:
         """Return what identifies a contact, for `Hasher.identify_all()`.
 
@@ -50,17 +51,21 @@ class IdentifierReader:
             normalized: The parsed values, likewise.
             mentions: The result of `list_mentions()`.
             country: The country of national phone numbers.
-            unstored: Cells that were mapped to a field of the given type but are not stored, such as second addresses.
+            unstored: Cells that are mapped but not stored, such as second addresses, each with its field's key.
         """
         own_emails = self._list_own_emails(external_id, originals)
         phones = self._list_phones(external_id, originals, normalized, country)
+        further_emails = [text for index in self._further_emails if (text := originals[index])]
         unstored_phones = []
-        for field_type, text in unstored:
-            if field_type == FieldType.EMAIL:
-                own_emails += find_emails(text)
-            elif field_type == FieldType.PHONE:
+        for key, text in unstored:
+            field = self._fields[key]
+            if field.type == FieldType.PHONE:
                 phones += find_phones(text, country)
                 unstored_phones.append(text)
+            elif field.position - 1 == _OWN_EMAIL:
+                own_emails += find_emails(text)
+            else:
+                further_emails.append(text)
         phone_forms = []
         for number in phones:
             phone_forms += list_forms(number)
@@ -68,9 +73,8 @@ class IdentifierReader:
         hasher = self._hasher
         own_hashes = [hasher.hash(IdentifierKind.EMAIL, email) for email in own_emails]
         other_hashes = []
-        for index in self._further_emails:
-            if further := originals[index]:
-                other_hashes += [value for value in hasher.hash_emails(further) if value not in own_hashes]
+        for text in further_emails:
+            other_hashes += [value for value in hasher.hash_emails(text) if value not in own_hashes]
         return Traits(
             self._read_details(originals),
             hasher.hash_id(external_id),

@@ -77,6 +77,29 @@ def test_stranger_is_kept_and_returns_after_someone_else(letter_shop, case, is_i
     assert receive(letter_shop) == {"bo", "cy"}
 
 
+@pytest.mark.parametrize("address", ["ann@example.org", "cy@example.org"])
+@pytest.mark.parametrize("is_merged_later", [False, True])
+def test_no_address_in_a_further_field_is_the_contacts_own(letter_shop, address, is_merged_later):
+    rows = ["bo,bo@example.org,ann@example.org ::: cy@example.org", "dan,dan@example.org,eve@example.org"]
+    upload(letter_shop, "ID,Email,Assistant email", *rows)
+    if is_merged_later:
+        update(letter_shop, "ID,Last name", "bo,Berg")
+
+    record_over_rest(letter_shop, "Erasure", email=address)
+
+    assert list_stored() == {"bo", "dan"}
+    assert receive(letter_shop) == {"dan"}
+
+
+def test_second_address_in_the_email_field_is_the_contacts_own(letter_shop):
+    upload(letter_shop, "ID,Email", "bo,bo@example.org ::: bo@example.com", "dan,dan@example.org")
+    update(letter_shop, "ID,Last name", "bo,Berg")
+
+    record_over_rest(letter_shop, "Erasure", email="bo@example.com")
+
+    assert list_stored() == {"dan"}
+
+
 def convert(field, field_type):
     return request_conversion(field, field_type, AUTOMATIC, "user:cy")
 
