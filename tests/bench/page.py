@@ -1,10 +1,6 @@
-"""Put a report of `make bench`, tests/bench/reports/report.json, into docs/performance.md, and draw its chart.
-
-A part that was measured in a run of its own has that run's release and time under `run`.
-"""
+"""Put a report of `make bench`, tests/bench/reports/report.json, into docs/performance.md, and draw its chart."""
 
 import json
-from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -80,7 +76,7 @@ def publish(file: Path, docs: Path = DOCS) -> None:
     blocks["missed targets"] = _render_missed(results)
     blocks["plain task"] = _render_plain_task(results)
     measured = {result.part for result in results if result.is_complete}
-    blocks["run"] = f"{_describe_setup(report)}\n{_describe_runs(report, measured)}"
+    blocks["run"] = _describe_run(report)
     if missing := [part for part in parts.ALL if part not in measured]:
         blocks["run"] += f"\n\nThese parts were not measured: {', '.join(missing)}."
 
@@ -92,30 +88,19 @@ def publish(file: Path, docs: Path = DOCS) -> None:
     page.write_text(text, encoding="utf-8")
 
 
-def _describe_setup(report: dict[str, Any]) -> str:
+def _describe_run(report: dict[str, Any]) -> str:
     machine = report["machine"]
     sizes = report["sizes"]
     return (
-        f"These figures were measured with {sizes['contacts']:,} contacts and uploads of "
-        f"{sizes['megabytes']:,} MiB. The machine ran {machine['system']} and Python {machine['python']}, with "
+        f"These figures come from one run of `make bench` with version {report['release']}, "
+        f"{sizes['contacts']:,} contacts and uploads of {sizes['megabytes']:,} MiB. "
+        f"The machine ran {machine['system']} and Python {machine['python']}, with "
         f"{machine['cores']} logical processors and {machine['memory_gb']} GB of memory."
     )
 
 
-def _describe_runs(report: dict[str, Any], measured: set[str]) -> str:
-    parts_by_run = defaultdict(list)
-    for stored in report["parts"]:
-        if stored["part"] in measured:
-            run = stored.get("run", report)
-            day = run["taken_at"].partition("T")[0]
-            origin = f"On {day}, with version {run['release']} and the changes up to that day"
-            parts_by_run[origin].append(stored["part"])
-    return "".join(f'\n- {run}: `make bench PART="{" ".join(names)}"`.' for run, names in parts_by_run.items())
-
-
 def _read_result(stored: dict[str, Any]) -> PartResult:
-    values = {key: value for key, value in stored.items() if key != "run"}
-    return PartResult(**values | {"figures": [Figure(**figure) for figure in stored["figures"]]})
+    return PartResult(**stored | {"figures": [Figure(**figure) for figure in stored["figures"]]})
 
 
 def _render_rows(rows: Sequence[Row], results: Sequence[PartResult]) -> str:

@@ -1,6 +1,5 @@
 """The benchmark's report becomes the figures and the chart of docs/performance.md."""
 
-import json
 import re
 import shutil
 from pathlib import Path
@@ -51,15 +50,9 @@ def test_page_shows_the_stored_report(docs: Path) -> None:
     assert (docs / "performance.md").read_text() == (DOCS / "performance.md").read_text()
 
 
-def test_page_names_the_release_that_measured_a_part(docs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_page_names_the_release_that_was_measured(docs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(results, "__version__", "8.0.0")
-    file = docs / "report.json"
-    write_results(file, [PartResult("people"), PartResult("delta"), PartResult("console")], SIZES)
-    report = json.loads(file.read_text())
-    report["parts"][1]["run"] = {"release": "7.0.0", "taken_at": "2026-01-02T03:00:00+00:00"}
-    file.write_text(json.dumps(report))
 
-    publish(file, docs)
+    publish(write_report(docs / "report.json", 0.5), docs)
 
-    runs = re.findall(r'with version (\S+) .*PART="(.*)"', (docs / "performance.md").read_text())
-    assert runs == [("8.0.0", "people console"), ("7.0.0", "delta")]
+    assert "with version 8.0.0, 2,000 contacts and uploads of 16 MiB" in (docs / "performance.md").read_text()
