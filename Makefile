@@ -1,4 +1,4 @@
-# Every target works in a fresh clone with Python 3.11 to 3.15 and access to a package index.
+# Every target works in a fresh clone with Python 3.15 and access to a package index.
 # Recipes use `exec` so that Python receives signals directly.
 
 .PHONY: help install run backup restore demo dev test test-all test-unit test-image coverage mutants soak bench docs dist pictures release-data format lint lock clean

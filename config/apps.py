@@ -11,7 +11,7 @@ class ConsoleAdminConfig(SimpleAdminConfig):
 
     def ready(self) -> None:
         """Load the console's pages if needed, and connect a `post_migrate` handler that creates the user roles."""
-        from exports.access import create_groups  # noqa: PLC0415 - requires loaded apps
+        from exports.access import create_groups  # noqa: PLC0415 - Django would resolve a lazy import too early
 
         super().ready()
         post_migrate.connect(create_groups)

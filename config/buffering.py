@@ -179,7 +179,7 @@ class BufferingAdapter:
         client = _Client(receive, send)
         try:
             response = await self._get_response(client, threads, environ)
-        except (ConnectionError, TimeoutError):
+        except ConnectionError, TimeoutError:
             await send({"type": "http.response.start", "status": 408, "headers": [(b"content-length", b"0")]})
             await send({"type": "http.response.body"})
             return

@@ -38,10 +38,10 @@ def _get_client(url: str, master_name: str) -> Redis:
         return Redis.from_url(url, connection_class=connection_class, **options)
     nodes = [url_to_parts(node) for node in url.split(";")]
     addresses = [(node.hostname or "localhost", node.port or SENTINEL_PORT) for node in nodes]
-    sentinel = Sentinel(addresses, sentinel_kwargs=options, **options)
+    sentinels = Sentinel(addresses, sentinel_kwargs=options, **options)
     # As in Celery, the credentials and database number in the URL apply to the master.
     first = nodes[0]
-    master: Redis = sentinel.master_for(master_name, username=first.username, password=first.password, db=first.path)
+    master: Redis = sentinels.master_for(master_name, username=first.username, password=first.password, db=first.path)
     return master
 
 
@@ -74,7 +74,7 @@ class SharedCache(BaseCache):
             if stored is None:
                 return default
             return json.loads(stored)
-        except (RedisError, ValueError):
+        except RedisError, ValueError:
             return default
 
     def set(self, key: str, value: object, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> None:

@@ -29,6 +29,10 @@ from exports.support.background_task import BackgroundTask
 from exports.support.redis_failover import read_from_primary
 from exports.support.server_errors import describe_server_error
 
+# These require loaded apps.
+lazy from exports.background import heartbeats, jobs
+lazy from exports.operations.prometheus import serve_counters
+
 MAX_QUEUE_LENGTH = 100
 """The queue length at which Celery beat stops sending periodic tasks.
 
@@ -131,8 +135,6 @@ def _make_beat_entry(task: str, queue: str, seconds: float) -> dict[str, Any]:
 
 
 def _register_task(task: BackgroundTask) -> None:
-    from exports.background import jobs  # noqa: PLC0415 - requires loaded apps
-
     @app.task(name=task.name)
     def run() -> None:
         jobs.run_task(task.name, task.load())
@@ -146,12 +148,10 @@ class BoundedScheduler(Scheduler):
 
     def setup_schedule(self) -> None:
         """Put this process's name into its pings, so that its restarts can be counted."""
-        from exports.background.heartbeats import BEAT, get_process_name  # noqa: PLC0415 - requires loaded apps
-
         super().setup_schedule()
         for entry in self.schedule.values():
             if entry.task == PING:
-                entry.args = (get_process_name(BEAT),)
+                entry.args = (heartbeats.get_process_name(heartbeats.BEAT),)
 
     def apply_async(self, entry: Any, producer: Any = None, advance: bool = True, **options: Any) -> Any:  # noqa: FBT001, FBT002 - inherited signature
         """Send one periodic task to the broker.
@@ -203,8 +203,6 @@ def start_beat(sender: Service, **_: object) -> None:
 @signals.worker_init.connect
 def prepare_worker(sender: Any, **_: object) -> None:
     """Run the startup checks, and load the code for this worker's role and queues. Exit if either step fails."""
-    from exports.background.heartbeats import worker_activity  # noqa: PLC0415 - requires loaded apps
-
     startup.check("worker")
     queues = sender.app.amqp.queues.consume_from
     try:
@@ -212,15 +210,13 @@ def prepare_worker(sender: Any, **_: object) -> None:
     except Exception:  # Celery would ignore the error, and start a worker that discards its messages.
         logger.exception("task_import_failed")
         sys.exit(1)
-    worker_activity.start(queues, sender.concurrency)
+    heartbeats.worker_activity.start(queues, sender.concurrency)
 
 
 def _load_tasks(queues: Collection[str]) -> None:
-    from exports.background.heartbeats import receive_ping  # noqa: PLC0415 - requires loaded apps
-
     for module in TASK_MODULES.get(settings.EXPORT_ROLE, ()):
         import_module(module)
-    app.task(name=PING)(receive_ping)
+    app.task(name=PING)(heartbeats.receive_ping)
     for task in settings.BACKGROUND_JOBS:
         if not task.function:
             continue
@@ -232,9 +228,6 @@ def _load_tasks(queues: Collection[str]) -> None:
 @signals.worker_ready.connect
 def start_background_threads(sender: Any, **_: object) -> None:
     """Start this worker's heartbeat and metrics server, and the threads that wake its jobs."""
-    from exports.background import heartbeats, jobs  # noqa: PLC0415 - requires loaded apps
-    from exports.operations.prometheus import serve_counters  # noqa: PLC0415 - requires loaded apps
-
     queues = sender.app.amqp.queues.consume_from
     name, _at, _host = sender.hostname.partition("@")
     heartbeats.start_worker_heartbeat(name)

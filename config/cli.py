@@ -11,6 +11,10 @@ from typing import NoReturn
 from config.command_list import format_help
 from exports.support.program import IS_CLONE, PROGRAM, advise_on_packages, locate_page
 
+# Launchers do not need the memory.
+lazy from config import startup
+lazy from exports.support.server_errors import describe_server_error
+
 EXIT_FAILED = 4 if sys.argv[1:2] == ["audit_exports"] else 1
 """The exit status after an error. For `audit_exports`, status 1 means that it has found a violation."""
 
@@ -103,8 +107,6 @@ def load_application(command: str) -> None:
     If no database is configured in the environment, load the settings saved by `make run` or `make demo`.
     Choose the settings module and the database role. Then run the command's startup checks, if any.
     """
-    from config import startup  # noqa: PLC0415 - launchers do not need the memory
-
     use_local_installation()
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings.base")
     os.environ.setdefault("EXPORT_ROLE", ROLE_OF_COMMAND.get(command, "api"))
@@ -137,8 +139,6 @@ def load_application(command: str) -> None:
 
 def explain_database_error(error: OperationalError | psycopg.OperationalError) -> str:
     """Return the server's reason, without passwords or contacts, and what to do."""
-    from exports.support.server_errors import describe_server_error  # noqa: PLC0415 - launchers do not need the memory
-
     reason = describe_server_error(error)["detail"]
     cause = error.__cause__ or error
     if isinstance(cause, psycopg.Error) and cause.pgconn:  # The connection or the login was refused.

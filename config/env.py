@@ -18,7 +18,7 @@ from pydantic import Field, ValidationError, create_model, field_validator, mode
 from pydantic.fields import FieldInfo
 from pydantic_settings import BaseSettings, PydanticBaseSettingsSource, SettingsConfigDict
 
-from config.service_urls import mail_options, parse_broker_url, parse_database_url, parse_public_url, parse_sender
+from config.service_urls import mailer_options, parse_broker_url, parse_database_url, parse_public_url, parse_sender
 from exports.conf import ExportSettings
 from exports.support.program import WORK_DIR
 from exports.support.proxy import parse_proxy
@@ -203,7 +203,7 @@ class Environment(_Settings):
     @field_validator("mail_url")
     @classmethod
     def _validate_mail_url(cls, url: str) -> str:
-        mail_options(url)
+        mailer_options(url)
         return url
 
     @field_validator("mail_from")

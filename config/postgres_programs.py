@@ -32,7 +32,7 @@ def read_major_version(program: Path) -> int | None:
     """Return the major version of a PostgreSQL program, or None if it cannot be run."""
     try:
         output = subprocess.check_output([program, "--version"], text=True, timeout=_TIMEOUT_SECONDS)
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return None
     found = re.search(r"\(PostgreSQL\) (\d+)", output)
     if found is None:

@@ -110,8 +110,8 @@ def parse_broker_url(url: str) -> str:
     return f"{address}?{urlencode(options)}"
 
 
-def mail_options(url: str) -> dict[str, Any]:
-    """Return Django's EMAIL_* settings for `scheme://user:password@host:port`."""
+def mailer_options(url: str) -> dict[str, Any]:
+    """Return an entry of Django's MAILERS setting for `scheme://user:password@host:port`."""
     try:
         parts = urlsplit(url)
         port = parts.port
@@ -124,12 +124,16 @@ def mail_options(url: str) -> dict[str, Any]:
     if parts.scheme == "smtp" and parts.password and get_host(url) not in LOOPBACK_HOSTS:
         raise ValueError("smtp:// would send the password unencrypted; use smtps:// or smtp+tls://")
     return {
-        "EMAIL_HOST": parts.hostname,
-        "EMAIL_PORT": port or MAIL_PORTS[parts.scheme],
-        "EMAIL_HOST_USER": unquote(parts.username or ""),
-        "EMAIL_HOST_PASSWORD": unquote(parts.password or ""),
-        "EMAIL_USE_SSL": parts.scheme in {"smtps", "smtp+ssl"},
-        "EMAIL_USE_TLS": parts.scheme == "smtp+tls",
+        "BACKEND": "exports.compat.smtp_backend.Backend",
+        "OPTIONS": {
+            "host": parts.hostname,
+            "port": port or MAIL_PORTS[parts.scheme],
+            "username": unquote(parts.username or ""),
+            "password": unquote(parts.password or ""),
+            "use_ssl": parts.scheme in {"smtps", "smtp+ssl"},
+            "use_tls": parts.scheme == "smtp+tls",
+            "timeout": 10,
+        },
     }
 
 
@@ -146,7 +150,7 @@ def parse_sender(sender: str) -> str:
         mailbox = Address(unquote_name(name), addr_spec=address)
         ascii_mailbox = Address(username=mailbox.username, domain=mailbox.domain.encode("idna").decode())
         return formataddr((mailbox.display_name, ascii_mailbox.addr_spec))
-    except (ValueError, HeaderParseError, IndexError, AttributeError):  # The parser raises each of these.
+    except ValueError, HeaderParseError, IndexError, AttributeError:  # The parser raises each of these.
         raise ValueError("expected one address, as in exports@example.org or Name <exports@example.org>") from None
 
 

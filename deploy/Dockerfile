@@ -1,9 +1,9 @@
 # By default, the image sets up the database and runs all processes. Its files belong to root; it runs unprivileged.
-FROM debian:trixie-slim AS python
+FROM python:3.15-slim-trixie AS python
 # GnuPG encrypts to partners' legacy PGP keys, and needs its agent to sign. libpq5 and libreadline bring the
 # libraries that the PostgreSQL programs need.
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends python3 ca-certificates tzdata gpg gpg-agent libpq5 libreadline8t64 liblz4-1 \
+    && apt-get install -y --no-install-recommends gpg gpg-agent libpq5 libreadline8t64 liblz4-1 \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 
 # Backups need the programs of the server's major version, which compose.yml sets. Debian has only an older one.
@@ -12,7 +12,6 @@ RUN mkdir -p /client/bin /client/lib && cd /usr/lib/postgresql/18/bin && cp pg_d
     && cp -L /usr/lib/*/libpq.so.5 /client/lib/
 
 FROM python AS build
-RUN apt-get update && apt-get install -y --no-install-recommends python3-pip python3-venv
 COPY requirements/base.txt requirements/build.txt /tmp/
 RUN python3 -m venv --without-pip /opt/venv \
     && pip --python /opt/venv install --no-cache-dir --only-binary :all: --require-hashes -r /tmp/base.txt \

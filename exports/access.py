@@ -7,7 +7,7 @@ as nonexistent. As a second layer of protection, each database role has limited 
 
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 from django.apps import AppConfig
@@ -16,8 +16,6 @@ from django.db.models import QuerySet
 
 from exports.actor_names import ActorKind
 from exports.models import ClientScope, ImportTarget, Membership, UnconfirmedAccount
-
-Rows = TypeVar("Rows", bound=QuerySet[Any])
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +35,7 @@ class TenantScope:
     def covers(self, tenant_id: UUID) -> bool:
         return self.tenant_ids is None or tenant_id in self.tenant_ids
 
-    def narrow(self, rows: Rows, path: str = "tenant_id") -> Rows:
+    def narrow[Rows: QuerySet[Any]](self, rows: Rows, path: str = "tenant_id") -> Rows:
         """Filter a queryset to the tenants in scope. `path` is the lookup from the model to its tenant ID."""
         if self.tenant_ids is None:
             return rows

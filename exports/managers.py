@@ -11,7 +11,7 @@ the models.
 import json
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 from uuid import UUID
 
 from django.db import models
@@ -21,10 +21,8 @@ from exports.choices import HoldCause
 from exports.sql import STATEMENTS, Row, execute
 from exports.states import Authorization, Claim, FailureReason, PublishingResult, Status, WriteResult
 
-Model = TypeVar("Model", bound=models.Model)
 
-
-class StatementManager(models.Manager[Model]):
+class StatementManager[Model: models.Model](models.Manager[Model]):
     def _execute(self, name: str, /, *, prepare: bool = True, **params: object) -> list[Row]:
         return execute(STATEMENTS[name].text, params, prepare=prepare, using=self.db)
 
@@ -33,7 +31,7 @@ class StatementManager(models.Manager[Model]):
         return WriteResult.APPLIED if self._execute(name, prepare=True, **params) else WriteResult.REFUSED
 
 
-class ExportJobManager(StatementManager[Model]):
+class ExportJobManager[Model: models.Model](StatementManager[Model]):
     def create_export(
         self,
         *,
@@ -342,7 +340,7 @@ class ExportJobManager(StatementManager[Model]):
         return self.originals_and_replacements(original_ids).filter(delivery_authorized_at__isnull=False)
 
 
-class AttemptEventManager(StatementManager[Model]):
+class AttemptEventManager[Model: models.Model](StatementManager[Model]):
     """The model manager that stores evidence about deliveries. Adding evidence never changes an export's status."""
 
     def append_evidence(self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str) -> WriteResult:
@@ -385,7 +383,7 @@ class AttemptEventManager(StatementManager[Model]):
         return PublishingResult(result)
 
 
-class CancellationRequestManager(StatementManager[Model]):
+class CancellationRequestManager[Model: models.Model](StatementManager[Model]):
     def record(
         self,
         *,
@@ -423,7 +421,7 @@ class CancellationRequestManager(StatementManager[Model]):
         return self.model(*row)
 
 
-class HoldManager(StatementManager[Model]):
+class HoldManager[Model: models.Model](StatementManager[Model]):
     def open_hold(
         self,
         *,
@@ -464,7 +462,7 @@ class WakeUp(NamedTuple):
     destination_id: UUID
 
 
-class OutboxManager(StatementManager[Model]):
+class OutboxManager[Model: models.Model](StatementManager[Model]):
     def take(self, *, batch: int, after_tenant: UUID, after_destinations: Mapping[UUID, UUID]) -> list[WakeUp]:
         """Return up to `batch` unpublished outbox messages, and lock them until the transaction ends.
 

@@ -1,4 +1,4 @@
-"""Middleware for the Content Security Policy, the monitoring endpoints, and errors that any request can meet."""
+"""Middleware for the proxy's headers, the monitoring endpoints, and errors that any request can meet."""
 
 import logging
 from collections.abc import Callable
@@ -16,12 +16,6 @@ from exports.errors import NewerDataError, NoSpaceError
 logger = logging.getLogger(__name__)
 
 GetResponse = Callable[[HttpRequest], HttpResponse]
-
-POLICY: Final = (
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; "
-    "connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
-)
-"""The Content Security Policy, which forbids inline code, eval, third-party resources and framing."""
 
 MONITORING_PATHS: Final = ("/healthz/", "/metrics")
 BODY_ERROR: Final = "exports.body_error"
@@ -53,17 +47,6 @@ def _is_scheme_hidden(request: HttpRequest) -> bool:
     if "X-Forwarded-Proto" in request.headers:
         return False
     return get_settings().proxy_count > 0 or "X-Forwarded-For" in request.headers
-
-
-def content_security_policy(get_response: GetResponse) -> GetResponse:
-    """Add the Content-Security-Policy header to every response. Views cannot override it."""
-
-    def middleware(request: HttpRequest) -> HttpResponse:
-        response = get_response(request)
-        response["Content-Security-Policy"] = POLICY
-        return response
-
-    return middleware
 
 
 def serve_monitoring_early(get_response: GetResponse) -> GetResponse:

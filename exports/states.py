@@ -4,8 +4,6 @@ The transitions are deliberately defined three times: here, in the database trig
 SQL statements. Tests verify that all three agree.
 """
 
-from __future__ import annotations
-
 from enum import StrEnum
 from uuid import UUID, uuid5
 

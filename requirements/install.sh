@@ -6,19 +6,18 @@ set -eu
 cd "$(dirname "$0")/.."
 
 is_supported() {
-    "$1" -c 'import sys, venv, ensurepip; sys.exit(not (3, 11) <= sys.version_info < (3, 16))' 2>/dev/null
+    "$1" -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null
 }
 
 find_python() {
-    # 3.15 comes after the older versions, because Django 5.2 and Celery do not list it as supported.
-    for name in ${BASE_PYTHON:-python3.14 python3.13 python3.12 python3.11 python3.15 python3}; do
-        if is_supported "$name"; then
+    for name in ${BASE_PYTHON:-python3.15 python3}; do
+        if is_supported "$name" && "$name" -c 'import venv, ensurepip' 2>/dev/null; then
             command -v "$name"
             return
         fi
     done
-    echo "Python 3.11 to 3.15 with the venv module is required. Install it, or set BASE_PYTHON to its path." >&2
-    echo "One way to get it: install uv (https://docs.astral.sh/uv/), and run 'uv python install 3.14'." >&2
+    echo "Python 3.15 with the venv module is required. Install it, or set BASE_PYTHON to its path." >&2
+    echo "One way to get it: install uv (https://docs.astral.sh/uv/), and run 'uv python install 3.15'." >&2
     return 1
 }
 
@@ -27,7 +26,7 @@ if [ -e .venv/.installing ] && [ ! -e .venv/.has-demo ]; then
     rm -rf .venv # It was never usable, so nothing runs from it.
 fi
 
-if ! .venv/bin/python -c 'import pip' >/dev/null 2>&1; then
+if ! is_supported .venv/bin/python || ! .venv/bin/python -c 'import pip' 2>/dev/null; then
     python=$(find_python)
     echo "creating .venv with $("$python" --version) ($python)"
     rm -rf .venv

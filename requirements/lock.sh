@@ -1,14 +1,16 @@
 #!/bin/sh
-# Pin requirements/*.in, with hashes, for every supported Python version and platform.
+# Pin requirements/*.in, with hashes, for every platform.
 # Existing pins are kept. Arguments are passed to uv, for example: --upgrade-package django
 set -eu
-cd "$(dirname "$0")"
+cd "$(dirname "$0")/.."
+python=$PWD/.venv/bin/python
+cd requirements
 
 lock() {
     name=$1
     shift
-    ../.venv/bin/python -m uv pip compile "$name.in" --output-file "$name.txt" --quiet \
-        --universal --python-version 3.11 --generate-hashes --no-header --no-annotate "$@"
+    "$python" -m uv pip compile "$name.in" --output-file "$name.txt" --quiet \
+        --universal --python-version 3.15 --generate-hashes --no-header --no-annotate "$@"
 }
 
 for name in uv base demo moto test build; do

@@ -15,22 +15,18 @@ concurrency:
 
 jobs:
   test:
-    name: ${{ matrix.step }} on Python ${{ matrix.python }}
+    name: ${{ matrix.step }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ matrix.minutes }}
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { step: test, python: "3.11", minutes: 30 }
-          - { step: test, python: "3.12", minutes: 30 }
-          - { step: test, python: "3.13", minutes: 30 }
-          - { step: test, python: "3.14", minutes: 30 }
-          - { step: test, python: "3.15", minutes: 30 }
-          - { step: checks, python: "3.11", minutes: 30 }
-          - { step: slow, python: "3.11", minutes: 90 }
+          - { step: test, minutes: 30 }
+          - { step: checks, minutes: 30 }
+          - { step: slow, minutes: 90 }
     container:
-      image: python:${{ matrix.python }}-bookworm
+      image: python:3.15-bookworm
       # The tests create network namespaces, and need an init process to reap killed workers.
       options: --init --privileged --shm-size=1g
     steps:
@@ -42,8 +38,6 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run ${{ matrix.step }}
-        env:
-          BASE_PYTHON: /usr/local/bin/python3
 
   image:
     name: Container image
@@ -53,6 +47,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: make test-image
         env:
           REQUIRE_SERVERS: "1"

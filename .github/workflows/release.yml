@@ -30,6 +30,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: make test dist ARGS=tests/unit/config/test_distributions.py
       - uses: actions/upload-artifact@v4
         with:
@@ -56,6 +59,9 @@ jobs:
             echo "::error::Set the repository variable IMAGE to the image's full name, as in REGISTRY/OWNER/NAME."
             exit 1
           fi
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: make test-image
         env:
           REQUIRE_SERVERS: "1"

@@ -26,7 +26,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       # Without pip, because the servers' wheels are pinned and installed without their dependencies.
       # Without --strict, a package for which there is no data would be skipped, and the scan would pass.
       - run: pipx run pip-audit --strict --require-hashes --disable-pip --requirement requirements/${{ matrix.requirements }}.txt

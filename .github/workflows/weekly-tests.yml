@@ -18,7 +18,7 @@ jobs:
       matrix:
         target: [soak, mutants, test-all SHUFFLE=1]
     container:
-      image: python:3.11-bookworm
+      image: python:3.15-bookworm
       # The tests create network namespaces, and need an init process to reap killed workers.
       options: --init --privileged --shm-size=1g
     steps:

@@ -267,7 +267,7 @@ def probe(requirement: Requirement, source: Source, program: Path) -> Build | No
             timeout=_PROBE_TIMEOUT_SECONDS,
             **requirement.account,
         )
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return None
 
     found = _VERSION.search(output)

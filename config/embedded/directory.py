@@ -99,7 +99,7 @@ def read_state(path: Path) -> dict[str, Any]:
     """Return the passwords and ports that are stored in a data directory."""
     try:
         return dict(json.loads((path / STATE_FILE).read_text()))
-    except (FileNotFoundError, ValueError):  # A power failure can leave the file empty.
+    except FileNotFoundError, ValueError:  # A power failure can leave the file empty.
         return {}
 
 

@@ -81,7 +81,7 @@ def _connect(url: str, **options: str) -> psycopg.Connection:
 def _read(file: Path) -> datetime | None:
     try:
         return datetime.fromisoformat(file.read_text())
-    except (FileNotFoundError, ValueError):  # A power failure can leave the file empty.
+    except FileNotFoundError, ValueError:  # A power failure can leave the file empty.
         return None
 
 

@@ -138,7 +138,7 @@ def check_disk(path: Path) -> None:
     try:
         note = _get_disk_note(path)
         disk = note.read_text()
-    except (OSError, RuntimeError):
+    except OSError, RuntimeError:
         return
     if not os.path.ismount(disk):
         raise DevstackError(_NOT_MOUNTED.format(path=path, disk=disk, note=note, guide=_GUIDE))

@@ -87,7 +87,7 @@ def can_run(command: Sequence[str | Path], account: Mapping[str, Any]) -> bool:
     """
     try:
         subprocess.run(command, cwd="/", timeout=_PROBE_TIMEOUT_SECONDS, check=True, capture_output=True, **account)
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return False
     return True
 

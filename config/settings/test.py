@@ -4,8 +4,6 @@ The `default` database alias connects as the owner of the tables. Each other dat
 same database.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from config.service_urls import database_options

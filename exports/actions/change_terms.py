@@ -7,11 +7,10 @@ A worker may have read the export before the change. Because the version has cha
 the export. The wake-up message makes a worker evaluate the export again.
 """
 
-from __future__ import annotations
-
 import logging
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, assert_never
+from typing import assert_never
+from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError
 
@@ -20,9 +19,6 @@ from exports.actions.repeats import RepeatCheck, write_unless_repeated
 from exports.database.lost_response import Failure, classify_failure, reread_after_loss
 from exports.models import Destination, ExportJob, TermsChange
 from exports.support.failpoints import failpoint
-
-if TYPE_CHECKING:
-    from uuid import UUID
 
 logger = logging.getLogger(__name__)
 

@@ -7,14 +7,13 @@ If a request is repeated with the same ID, actor and terms, the existing export 
 its current status.
 """
 
-from __future__ import annotations
-
 import logging
 import time
 import uuid
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING
+from uuid import UUID
 
 from django.core.exceptions import ValidationError
 from django.db import IntegrityError
@@ -31,11 +30,6 @@ from exports.files.selections import check_selection, save_selection
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.states import WriteResult, derive_delivery_key
 from exports.support.failpoints import failpoint
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from uuid import UUID
-
 
 logger = logging.getLogger(__name__)
 

@@ -8,14 +8,12 @@ If the partner might already have the original file, the approver must answer qu
 of a duplicate delivery. The answers are saved together with the reason for the replacement.
 """
 
-from __future__ import annotations
-
 import logging
 import time
 import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from uuid import UUID
 
 from django.db import IntegrityError
 from psycopg.errors import UniqueViolation
@@ -31,10 +29,6 @@ from exports.queries.replacements import find_proven_unsent
 from exports.queue.replacements import find_contract_conflict, list_sent_contracts
 from exports.states import FailureReason, Status, WriteResult
 from exports.support.failpoints import failpoint
-
-if TYPE_CHECKING:
-    from uuid import UUID
-
 
 logger = logging.getLogger(__name__)
 

@@ -4,10 +4,8 @@ A user can pause a destination, pause a tenant, or freeze all exports. When a ho
 messages for the affected exports are sent within seconds.
 """
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING
+from uuid import UUID
 
 from exports.actions.repeats import RepeatCheck, write_unless_repeated
 from exports.choices import HoldCause
@@ -15,10 +13,6 @@ from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import Status
 from exports.support.failpoints import failpoint
-
-if TYPE_CHECKING:
-    from uuid import UUID
-
 
 MANUALLY_ENDED_CAUSES = frozenset({HoldCause.PAUSED, HoldCause.FROZEN, HoldCause.GUARD, HoldCause.UNREACHABLE})
 """The kinds of hold that a user can end manually.

@@ -74,14 +74,14 @@ class ScheduleTerms(ContractPart):
     def check_cron(cls, line: str) -> str:
         try:
             next(due_times(line, "UTC", datetime.now(UTC)))
-        except (CronSimError, StopIteration):
+        except CronSimError, StopIteration:
             raise ValueError(
                 "This never runs. Enter minute, hour, day of the month, month and day of the week."
             ) from None
         return " ".join(line.split())
 
     @classmethod
-    def of(cls, schedule: Schedule) -> "ScheduleTerms":
+    def of(cls, schedule: Schedule) -> ScheduleTerms:
         """Describe a stored schedule. It is not validated again, because the rules may have become stricter."""
         conditions: Conditions = ()
         one_row_per = None

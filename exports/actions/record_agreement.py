@@ -1,19 +1,14 @@
 """The action that records a partner's permission to overwrite a remote file (invariant I8)."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING
+from datetime import datetime
+from uuid import UUID
 
 from django.db import IntegrityError, transaction
 from psycopg.errors import UniqueViolation
 
 from exports.models import OverwriteAgreement
 from exports.support.failpoints import failpoint
-
-if TYPE_CHECKING:
-    from datetime import datetime
-    from uuid import UUID
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

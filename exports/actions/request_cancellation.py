@@ -7,12 +7,11 @@ The row lock blocks workers, so the transaction is kept short: a locking SELECT,
 request with the same ID, and at most two writes.
 """
 
-from __future__ import annotations
-
 import logging
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING, NoReturn, assert_never
+from typing import NoReturn, assert_never
+from uuid import UUID
 
 import psycopg.errors
 from django.db import DatabaseError, InterfaceError, transaction
@@ -25,9 +24,6 @@ from exports.models import CancellationRequest, ExportJob
 from exports.sql import execute
 from exports.states import CancellationOutcome, Status, WriteResult
 from exports.support.failpoints import failpoint
-
-if TYPE_CHECKING:
-    from uuid import UUID
 
 logger = logging.getLogger(__name__)
 access_log = logging.getLogger("exports.access")

@@ -230,5 +230,5 @@ def _get_time_zone(request: HttpRequest) -> tzinfo:
     """Return the time zone from the cookie set by console.js, or UTC if the cookie is missing or invalid."""
     try:
         return ZoneInfo(request.COOKIES["timezone"])
-    except (KeyError, ValueError, OSError):
+    except KeyError, ValueError, OSError:
         return UTC

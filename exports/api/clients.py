@@ -9,7 +9,7 @@ from typing import IO, Any, ClassVar, Final, NoReturn, cast
 
 from django.contrib.auth.models import User
 from django.contrib.postgres.aggregates import ArrayAgg
-from django.db.models import QuerySet
+from django.db.models import Model, QuerySet
 from django.http import HttpRequest, HttpResponseBase
 from django.utils import timezone
 from rest_framework.authentication import TokenAuthentication
@@ -24,7 +24,7 @@ from exports.access import TenantScope
 from exports.actor_names import ActorKind
 from exports.actors import Actor, guard_writes
 from exports.api.errors import TooLargeError
-from exports.api.pagination import ModelT, Pagination
+from exports.api.pagination import Pagination
 from exports.api.strict import HeaderNegotiation, StrictSerializer, validate_query
 from exports.models import Client, ClientScope, ClientToken, Tenant
 
@@ -169,7 +169,7 @@ class ClientViewSet(GenericViewSet[Any]):
         body.is_valid(raise_exception=True)
         return dict(body.validated_data)
 
-    def paginate(self, rows: QuerySet[ModelT], *ordering: str) -> list[ModelT]:
+    def paginate[ModelT: Model](self, rows: QuerySet[ModelT], *ordering: str) -> list[ModelT]:
         """Return the requested page of `rows`. The view's `pagination_class` must be Pagination."""
         return cast("Pagination", self.paginator).get_page(rows, self.request, ordering)
 

@@ -98,7 +98,7 @@ class FileQuery(CountryQuery):
     def validate_answers(self, text: str) -> dict[Question, str]:
         try:
             answers = ImportSettings(answers=json.loads(text)).answers
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             message = f"Expected a JSON object of answers to these questions: {', '.join(Question)}."
             raise serializers.ValidationError(message) from None
         for question, answer in answers.items():
@@ -111,7 +111,7 @@ class FileQuery(CountryQuery):
     def validate_columns(self, text: str) -> dict[str, str]:
         try:
             columns = ImportSettings(columns=json.loads(text)).columns
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             columns = None
         if columns is None or not "".join([*columns, *columns.values()]).isprintable():
             raise serializers.ValidationError('Expected a JSON object such as {"E-Mail": "email"}.')

@@ -1,14 +1,10 @@
 """Cursor pagination for the API's lists."""
 
-from typing import TypeVar
-
 from django.core.exceptions import ValidationError as ModelValidationError
 from django.db.models import Model, QuerySet
 from rest_framework import exceptions
 from rest_framework.pagination import CursorPagination
 from rest_framework.request import Request
-
-ModelT = TypeVar("ModelT", bound=Model)
 
 
 class Pagination(CursorPagination):
@@ -16,7 +12,9 @@ class Pagination(CursorPagination):
 
     page_size = 50
 
-    def get_page(self, rows: QuerySet[ModelT], request: Request, ordering: tuple[str, ...]) -> list[ModelT]:
+    def get_page[ModelT: Model](
+        self, rows: QuerySet[ModelT], request: Request, ordering: tuple[str, ...]
+    ) -> list[ModelT]:
         """Return the requested page of `rows`, or raise ValidationError for an invalid cursor."""
         self.ordering = ordering
         try:

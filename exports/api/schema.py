@@ -1,7 +1,7 @@
 """The OpenAPI document: the requests and responses of each operation."""
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 from django.utils.decorators import method_decorator
@@ -32,7 +32,6 @@ from exports.api.serializers import (
 from exports.api.strict import StrictSerializer, validate_query
 from exports.queries.receipts import ReceiptSerializer
 
-View = TypeVar("View", bound=Callable[..., Any])
 Responses = dict[int, Any]
 
 
@@ -81,7 +80,9 @@ LOCATION = OpenApiParameter("Location", str, OpenApiParameter.HEADER, response=[
 JOB_ID = OpenApiParameter("job_id", UUID, OpenApiParameter.PATH, description="The export's ID.")
 
 
-def operation(operation_id: str, responses: Responses, *parameters: Any, request: Any = None) -> Callable[[View], View]:
+def operation[View: Callable[..., Any]](
+    operation_id: str, responses: Responses, *parameters: Any, request: Any = None
+) -> Callable[[View], View]:
     """Return a decorator that adds a view method to the OpenAPI document."""
     return extend_schema(
         operation_id=operation_id, parameters=[*parameters, RETRY_AFTER], request=request, responses=responses

@@ -1,6 +1,6 @@
 """Serializers for one-off selections. A selection limits a single export to a subset of the contacts."""
 
-from typing import Any, TypeVar
+from typing import Any
 
 import pydantic
 from drf_spectacular.utils import PolymorphicProxySerializer, extend_schema_field
@@ -23,10 +23,8 @@ from exports.contacts.conditions import (
 from exports.contracts.contract import list_problems
 from exports.files.selections import MAX_LISTED_CONTACTS
 
-_Model = TypeVar("_Model", bound=pydantic.BaseModel)
 
-
-def _parse(model: type[_Model], attrs: dict[str, Any]) -> _Model:
+def _parse[Model: pydantic.BaseModel](model: type[Model], attrs: dict[str, Any]) -> Model:
     try:
         return model.model_validate(attrs)
     except pydantic.ValidationError as error:

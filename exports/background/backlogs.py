@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import Any, Final, Generic, TypeVar
+from typing import Any, Final
 
 from django.db import transaction
 from django.db.models import Min, Model, Q, QuerySet
@@ -19,14 +19,11 @@ from django.db.models.lookups import LessThanOrEqual
 
 from exports.models.base import ClockTimestamp
 
-T = TypeVar("T")
-RowT = TypeVar("RowT", bound=Model)
-
 IS_UNLEASED: Final = Q(lease_expires_at=None) | Q(lease_expires_at__lt=ClockTimestamp())
 
 
 @dataclass(frozen=True, slots=True)
-class Backlog(Generic[RowT]):
+class Backlog[RowT: Model]:
     """The rows that a job has yet to process. The job, its timer and its health check share this one definition.
 
     Attributes:
@@ -42,17 +39,17 @@ class Backlog(Generic[RowT]):
         return self.rows.filter(LessThanOrEqual(self.due_at, ClockTimestamp())).order_by(self.due_at)
 
 
-def lock_next(due: QuerySet[RowT]) -> RowT | None:
+def lock_next[RowT: Model](due: QuerySet[RowT]) -> RowT | None:
     """Lock and return the first row that no other worker has locked, or None. Requires an open transaction."""
     return select_unlocked(due).first()
 
 
-def select_unlocked(rows: QuerySet[RowT]) -> QuerySet[RowT]:
+def select_unlocked[RowT: Model](rows: QuerySet[RowT]) -> QuerySet[RowT]:
     """Return a queryset that locks its rows, and skips those that others have locked."""
     return rows.select_for_update(skip_locked=True, no_key=True, of=("self",))
 
 
-def claim_next(due: QuerySet[RowT], **changes: object) -> RowT | None:
+def claim_next[RowT: Model](due: QuerySet[RowT], **changes: object) -> RowT | None:
     """Claim the first available row. Concurrent callers never receive the same row.
 
     Args:
@@ -70,7 +67,7 @@ def claim_next(due: QuerySet[RowT], **changes: object) -> RowT | None:
     return row
 
 
-def lease_next(due: QuerySet[RowT], duration: timedelta) -> RowT | None:
+def lease_next[RowT: Model](due: QuerySet[RowT], duration: timedelta) -> RowT | None:
     """Lease and return the first available row of the queryset `due`.
 
     A row is available if its `lease_expires_at` is null or in the past. The lease lasts for `duration`.
@@ -88,12 +85,12 @@ def get_retry_delay(failing_for: timedelta, minimum: timedelta, maximum: timedel
     return min(max(failing_for, minimum), maximum)
 
 
-def halve(items: Sequence[T]) -> list[Sequence[T]]:
+def halve[T](items: Sequence[T]) -> list[Sequence[T]]:
     middle = len(items) // 2
     return [items[:middle], items[middle:]]
 
 
-def isolate_failures(
+def isolate_failures[T](
     rows: Sequence[T], process: Callable[[Sequence[T]], None], fail: Callable[[T, Exception], None]
 ) -> None:
     """Process rows together. After an exception, try each half, until only the rows that cause one go to `fail`."""

@@ -4,7 +4,7 @@ import logging
 import time
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -14,14 +14,12 @@ from exports.errors import describe_internal_error
 from exports.models.base import ClockTimestamp
 from exports.models.schedules import Recurring
 
-RowT = TypeVar("RowT", bound=Recurring)
-
 MAX_RUN_SECONDS: Final = 20.0
 
 logger = logging.getLogger(__name__)
 
 
-def run_due(backlog: Backlog[RowT], start: Callable[[RowT, datetime], datetime | None]) -> None:
+def run_due[RowT: Recurring](backlog: Backlog[RowT], start: Callable[[RowT, datetime], datetime | None]) -> None:
     """Start each due run once, even with concurrent callers. An exception is recorded on its row, and stops no other.
 
     Args:
@@ -39,7 +37,7 @@ def run_due(backlog: Backlog[RowT], start: Callable[[RowT, datetime], datetime |
             due.update(problem=describe_internal_error(error))
 
 
-def _run_next(due: QuerySet[RowT], start: Callable[[RowT, datetime], datetime | None]) -> bool:
+def _run_next[RowT: Recurring](due: QuerySet[RowT], start: Callable[[RowT, datetime], datetime | None]) -> bool:
     """Start the next run of the row in `due`. Return False if it is not due, is locked by another, or must wait."""
     with transaction.atomic(durable=True):
         row: Any = lock_next(due.annotate(now=ClockTimestamp()))

@@ -117,7 +117,7 @@ class WorkerActivity:
                 active.update(self._queue_by_thread.values())
         return active
 
-    def _on_task_started(self, task: "Task[..., object]", **_: object) -> None:
+    def _on_task_started(self, task: Task[..., object], **_: object) -> None:
         queue = str((task.request.delivery_info or {})["routing_key"])
         self.mark_seen(queue)
         with self._lock:

@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from datetime import timedelta
-from typing import Final, TypeVar
+from typing import Final
 
 from django.conf import settings
 from django.db import DatabaseError, InterfaceError, close_old_connections, connection
@@ -30,7 +30,6 @@ from exports.support.server_errors import describe_server_error
 
 logger = logging.getLogger(__name__)
 
-T = TypeVar("T")
 
 MIN_INTERVAL_SECONDS: Final = 0.25
 """The minimum time between two messages that one worker sends for a task. More frequent hints are merged."""
@@ -84,7 +83,7 @@ def try_lock(name: str) -> Iterator[bool]:
         local_lock.release()
 
 
-def run_and_record(name: str, work: Callable[[], T]) -> T:
+def run_and_record[T](name: str, work: Callable[[], T]) -> T:
     """Call `work`, and record its success or its exception in the task's row. The exception propagates."""
     try:
         result = work()

@@ -8,14 +8,12 @@ Private API: the connection's `execute_wrappers` list.
 Contract test: tests/protocol/database/test_notifier.py. Django is pinned to one feature release.
 """
 
-from typing import Any, TypeVar
+from typing import Any
 
 from django.db.backends.base.base import BaseDatabaseWrapper
 
-Wrapper = TypeVar("Wrapper")
 
-
-def install_once(connection: BaseDatabaseWrapper, wrapper_class: type[Wrapper]) -> Wrapper:
+def install_once[Wrapper](connection: BaseDatabaseWrapper, wrapper_class: type[Wrapper]) -> Wrapper:
     """Return the connection's wrapper of this class, creating it if necessary."""
     wrappers: list[Any] = connection.execute_wrappers
     for wrapper in wrappers:

@@ -82,7 +82,7 @@ def may_coincide(pattern: str, other: str) -> bool:
     if "{key}" in pattern or "{key}" in other:
         return False
     for shape, other_shape in product(_list_shapes(pattern), _list_shapes(other)):
-        if len(shape) == len(other_shape) and all(map(_may_be_same_character, shape, other_shape)):
+        if len(shape) == len(other_shape) and all(map(_may_be_same_character, shape, other_shape, strict=True)):
             return True
     return False
 

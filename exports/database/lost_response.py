@@ -9,7 +9,6 @@ import random
 import time
 from collections.abc import Callable
 from enum import Enum, auto
-from typing import TypeVar
 
 import psycopg
 from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connection, connections
@@ -18,7 +17,6 @@ from exports.compat.driver_connection import get_driver_connection
 from exports.database.sessions import end_session, get_session
 from exports.support.server_errors import describe_server_error
 
-Result = TypeVar("Result")
 logger = logging.getLogger(__name__)
 
 TRANSIENT_SQLSTATES = frozenset({"55P03", "57014", "40001", "40P01"})
@@ -55,7 +53,7 @@ def classify_failure(error: Exception, using: str = DEFAULT_DB_ALIAS) -> Failure
     return Failure.ERROR
 
 
-def write_or_reread(
+def write_or_reread[Result](
     write: Callable[[], Result],
     reread: Callable[[], Result],
     *,
@@ -88,7 +86,9 @@ def write_or_reread(
         time.sleep(PAUSE_SECONDS * random.uniform(0.5, 1.5))  # noqa: S311 - jitter, not a secret
 
 
-def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS) -> Result:
+def reread_after_loss[Result](
+    reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS
+) -> Result:
     """Terminate the database session of a lost connection, then return the result of `reread()`.
 
     Both steps are retried for up to REREAD_TIMEOUT_SECONDS. On timeout, return the `unknown` argument.
@@ -107,7 +107,7 @@ def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: s
     return unknown
 
 
-def retry_idempotent(statement: Callable[[], Result], *, deadline: float) -> Result:
+def retry_idempotent[Result](statement: Callable[[], Result], *, deadline: float) -> Result:
     """Run a read or an idempotent write, retrying until it succeeds or `deadline` passes.
 
     After a lost connection or a transient error, reconnect and try again. If the error is permanent or

@@ -92,7 +92,7 @@ def _list_applied(connection: Connection) -> set[Migration]:
     """Return the applied migrations. `connection` must be in autocommit mode."""
     try:
         return {Migration(*row) for row in connection.execute("SELECT app, name FROM public.django_migrations")}
-    except (errors.UndefinedTable, errors.InsufficientPrivilege):
+    except errors.UndefinedTable, errors.InsufficientPrivilege:
         return set()
 
 

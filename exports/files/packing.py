@@ -16,7 +16,6 @@ COMPRESSION_LEVEL: Final = 4
 
 Level 4 is nearly twice as fast as the default, level 6, and produces files that are 10% larger.
 """
-MAX_ZIP_BYTES: Final = 2**31 - 1
 
 _ZIP_TOO_LARGE: Final = (
     "The file exceeds the 2 GiB limit of a zip archive.",
@@ -66,8 +65,5 @@ def _open_zip_entry(target: IO[bytes], name: str) -> Iterator[IO[bytes]]:
         finally:
             try:
                 entry.close()
-            except (RuntimeError, struct.error):
+            except RuntimeError, struct.error:
                 raise ExportBuildError(*_ZIP_TOO_LARGE) from None
-        # Early releases of Python 3.11 do not check the size when they write to an unseekable stream.
-        if archive.getinfo(name).file_size > MAX_ZIP_BYTES:
-            raise ExportBuildError(*_ZIP_TOO_LARGE)

@@ -8,7 +8,7 @@ import uuid
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 from uuid import UUID
 
 from pydantic import TypeAdapter, ValidationError
@@ -37,7 +37,6 @@ ERASED: Final = "A condition of the selection named an erased person or a delete
 
 _CONDITIONS: Final = TypeAdapter(Conditions)
 _RULE: Final[TypeAdapter[OneRowPer | None]] = TypeAdapter(OneRowPer | None)
-_Parsed = TypeVar("_Parsed")
 
 
 class BuiltSelection(NamedTuple):
@@ -125,7 +124,7 @@ def get_rule(selection: Selection) -> OneRowPer | None:
     return _parse(_RULE, selection.one_row_per)
 
 
-def _parse(adapter: TypeAdapter[_Parsed], stored: object) -> _Parsed:
+def _parse[Parsed](adapter: TypeAdapter[Parsed], stored: object) -> Parsed:
     try:
         return adapter.validate_python(stored)
     except ValidationError as error:

@@ -65,7 +65,7 @@ class _Output:
 @contextmanager
 def open_workbook(
     stream: IO[bytes], contract: ContentTerms, fields: Fields, scratch: Path, check_stop: Callable[[], None]
-) -> Iterator["WorkbookWriter"]:
+) -> Iterator[WorkbookWriter]:
     """Yield a writer whose plaintext scratch files are all in the directory `scratch`, which the caller removes."""
     output = _Output(stream, check_stop)
     book = xlsxwriter.Workbook(output, {"constant_memory": True, "tmpdir": str(scratch)})

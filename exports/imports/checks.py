@@ -78,7 +78,7 @@ class _Shift:
         elif before and not after:
             self.ceased += contacts
 
-    def invert(self) -> "_Shift":
+    def invert(self) -> _Shift:
         return _Shift(sql.SQL("{} IS NOT TRUE").format(self.predicate), began=self.ceased, ceased=self.began)
 
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from itertools import pairwise
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from django.db.models import Max, Q, QuerySet
 from django.db.models.functions import Now, TruncDate
@@ -39,7 +39,6 @@ DELETION_FACTOR: Final = 3
 
 _DAY: Final = timedelta(days=1)
 _HAS_CHANGES: Final = Q(added__gt=0) | Q(changed__gt=0) | Q(deleted__gt=0)
-_Value = TypeVar("_Value", float, timedelta)
 
 
 class _Deletion(NamedTuple):
@@ -135,7 +134,7 @@ def expect_next_change(record: ContactImport) -> None:
     earlier_imports.clear_stalls()
 
 
-def _get_usual(values: Iterable[_Value], min_count: int = 0) -> _Value:
+def _get_usual[Value: (float, timedelta)](values: Iterable[Value], min_count: int = 0) -> Value:
     """Return the largest value that is reached twice, and `min_count` times. One incident never becomes the norm."""
     return sorted(values)[-max(2, min_count)]
 

@@ -174,7 +174,7 @@ class IdentifierImporter(Importer):
             # A register can have millions of rows, so each step works on whole columns.
             *columns, countries = [_join_cells(rows, indexes_by_part[part]) for part in ROW_PARTS]
             country_codes = _read_countries(countries, settings.default_country or "")
-            subjects = map(Subject, *columns, country_codes)
+            subjects = map(Subject, *columns, country_codes, strict=True)
             batch = list(zip(read.lines, subjects, strict=True))
             if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]

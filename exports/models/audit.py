@@ -20,7 +20,7 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
         tenant_id: UUID | None = None,
         old_selection_id: UUID | None = None,
         new_selection_id: UUID | None = None,
-    ) -> "AuditEntry":
+    ) -> AuditEntry:
         """Append an entry to the audit log.
 
         Entries are permanent, so `str(target)` and `detail` must not contain contact data or secrets.
@@ -49,10 +49,10 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
             tenant_id=tenant_id, actor=actor, action=action, target_key=key, target_name="Contacts", detail=detail
         )
 
-    def about_contacts(self, tenant_id: UUID) -> models.QuerySet["AuditEntry"]:
+    def about_contacts(self, tenant_id: UUID) -> models.QuerySet[AuditEntry]:
         return self.filter(target_key=_get_contacts_key(tenant_id))
 
-    def about(self, target: models.Model) -> models.QuerySet["AuditEntry"]:
+    def about(self, target: models.Model) -> models.QuerySet[AuditEntry]:
         return self.filter(target_key=_get_key(target)).order_by("-id")
 
 
@@ -63,7 +63,7 @@ def format_contact_numbers(numbers: Iterable[int]) -> str:
     return f"Contact numbers: {listed}"
 
 
-def _build_entry(actor: str, action: str, target: models.Model, detail: str) -> "AuditEntry":
+def _build_entry(actor: str, action: str, target: models.Model, detail: str) -> AuditEntry:
     return AuditEntry(
         tenant_id=_get_tenant_id(target),
         actor=actor,

@@ -1,7 +1,7 @@
 """The model fields that load an import's JSON columns as objects, and the types of its saved report."""
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar
+from typing import TYPE_CHECKING, Any, Literal
 
 from django.db import models
 from pydantic import TypeAdapter
@@ -12,8 +12,6 @@ from exports.stored_formats import IMPORT_SETTINGS
 
 Effect = Literal["changed", "emptied", "invalid"]
 ProblemKind = Literal["skipped", "unreadable", "remark"]
-
-_Item = TypeVar("_Item")
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,15 +103,15 @@ class ImportSettingsField(VersionedJSONField):
         return value
 
 
-class DataclassListField(models.JSONField, Generic[_Item]):
+class DataclassListField[Item](models.JSONField):
     """Holds a list of dataclass objects as a JSON array. Loading ignores the keys that a later release adds."""
 
     if TYPE_CHECKING:
 
-        def __get__(self, instance: Any, owner: Any) -> list[_Item]: ...  # type: ignore[override]
-        def __set__(self, instance: Any, value: list[_Item]) -> None: ...  # type: ignore[override]
+        def __get__(self, instance: Any, owner: Any) -> list[Item]: ...  # type: ignore[override]
+        def __set__(self, instance: Any, value: list[Item]) -> None: ...  # type: ignore[override]
 
-    def __init__(self, item_type: type[_Item], **options: Any) -> None:
+    def __init__(self, item_type: type[Item], **options: Any) -> None:
         self._adapter = TypeAdapter(item_type)
         super().__init__(**options)
 
@@ -122,7 +120,7 @@ class DataclassListField(models.JSONField, Generic[_Item]):
         _, _, args, options = self.deconstruct()
         return models.JSONField(*args, **options)
 
-    def from_db_value(self, value: Any, expression: Any, connection: Any) -> list[_Item] | None:
+    def from_db_value(self, value: Any, expression: Any, connection: Any) -> list[Item] | None:
         items = super().from_db_value(value, expression, connection)
         if items is None:  # an outer join found no row
             return None
@@ -141,8 +139,8 @@ class DataclassListField(models.JSONField, Generic[_Item]):
             return self._load(value)
         return value
 
-    def _load(self, items: list[Any]) -> list[_Item]:
+    def _load(self, items: list[Any]) -> list[Item]:
         return [self._adapter.validate_python(item) for item in items]
 
-    def _dump(self, items: list[_Item]) -> list[Any]:
+    def _dump(self, items: list[Item]) -> list[Any]:
         return [self._adapter.dump_python(item, mode="json") for item in items]

@@ -73,11 +73,11 @@ class StallCause(models.TextChoices):
 
 
 class ContactImportQuerySet(models.QuerySet["ContactImport"]):
-    def with_rows(self) -> "ContactImportQuerySet":
+    def with_rows(self) -> ContactImportQuerySet:
         """Return the imports that count at least one row as added, changed, unchanged or deleted."""
         return self.exclude(added=0, changed=0, unchanged=0, deleted=0)
 
-    def with_same_target(self, record: "ContactImport") -> "ContactImportQuerySet":
+    def with_same_target(self, record: ContactImport) -> ContactImportQuerySet:
         """Return the imports into the same contacts, objections or list as `record`, from any source."""
         return self.filter(tenant_id=record.tenant_id, target=record.target, target_list=record.target_list_id)
 

@@ -184,7 +184,7 @@ class PrivacyRequest(models.Model):
         return sorted(link.contact_id for link in self.links.all() if link.confirmed_at)
 
     @property
-    def sent_notices(self) -> list["PrivacyNotice"]:
+    def sent_notices(self) -> list[PrivacyNotice]:
         return [notice for notice in self.notices.all() if notice.status is NoticeStatus.SENT]
 
     @property

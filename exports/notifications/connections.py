@@ -101,7 +101,7 @@ def _read_retry_after(response: HTTPResponse) -> timedelta:
     """Return the wait in the Retry-After header, which has seconds or a date. It is zero if missing or invalid."""
     try:
         return timedelta(seconds=Retry().parse_retry_after(response.headers.get("Retry-After", "0")))
-    except (InvalidHeader, ValueError, OverflowError):
+    except InvalidHeader, ValueError, OverflowError:
         return timedelta(0)
 
 

@@ -15,7 +15,6 @@ from uuid import UUID
 
 from django.conf import settings
 from django.contrib.auth.models import User
-from django.core.mail import EmailMessage
 from django.db import transaction
 from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, Subquery, When
 from django.db.models.functions import Greatest
@@ -30,6 +29,7 @@ from exports.feed_kinds import FeedKind
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, ReceiverGoneError, post
+from exports.notifications.emails import SubscriptionEmail
 from exports.notifications.feed import number_events
 from exports.notifications.messages import (
     add_remainder,
@@ -217,18 +217,8 @@ def _send_email(subscription: Subscription, events: list[FeedEvent]) -> list[Fee
         text = f"Organization: {make_printable(subscription.tenant.name)}\n\n{text}"
 
     unsubscribe_url = f"{get_settings().public_url}/unsubscribe/{subscription.unsubscribe_key}/"
-    EmailMessage(
-        subject=make_printable(get_subject(topics)),
-        body=f"{text}\n\n-- \nUnsubscribe: {unsubscribe_url}\n",
-        to=[reader.email],
-        headers={
-            # No out-of-office replies (RFC 3834). Our other emails omit this, because a help desk may discard them.
-            "Auto-Submitted": "auto-generated",
-            # One-click unsubscribe (RFC 8058).
-            "List-Unsubscribe": f"<{unsubscribe_url}>",
-            "List-Unsubscribe-Post": "List-Unsubscribe=One-Click",
-        },
-    ).send()
+    subject = make_printable(get_subject(topics))
+    SubscriptionEmail(subject, text, to=reader.email, unsubscribe_url=unsubscribe_url).send()
     return [event for topic in topics for event in topic.events]
 
 

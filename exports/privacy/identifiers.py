@@ -102,7 +102,9 @@ def _read_identifiers(
     sent = execute(query.as_string(), prepare=False)
 
     hasher = get_hasher(tenant_id)
-    hashed = [list(map(partial(_hash, hasher), identifying, values)) for _person, _id, values, _cells in sent]
+    hashed = [
+        list(map(partial(_hash, hasher), identifying, values, strict=True)) for _person, _id, values, _cells in sent
+    ]
     common = _find_common(value for row in hashed for hashes in row for value in hashes)
     for (person, contact_id, values, cells), row in zip(sent, hashed, strict=True):
         # An invalid or shared value could name strangers.

@@ -7,8 +7,7 @@ import json
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from email.mime.base import MIMEBase
-from email.mime.text import MIMEText
+from email.message import MIMEPart
 from typing import Any, Final
 
 from django.core.mail import EmailMessage
@@ -82,7 +81,7 @@ def compose_email(contents: Sequence[Content], contract: Contract, sender_name: 
     """Return the email for some notices to one account. With PGP keys, only its attachments identify anyone."""
     requests = list({content.request.id: content.request for content in contents}.values())
     paragraphs = list(_list_demands(requests))
-    attachments: list[MIMEBase | tuple[str, bytes, str]]
+    attachments: list[Any]  # Django's stubs do not know that it takes a MIMEPart.
     if contract.pgp_keys:
         paragraphs.append(_ABOUT_ENCRYPTED if len(contents) > 1 else "The encrypted attachment identifies the person.")
         attachments = [(*render_file(content, contract), "application/octet-stream") for content in contents]
@@ -131,10 +130,11 @@ def _describe(content: Content) -> str:
     return "\n".join(lines + content.files)
 
 
-def _attach_table(contents: Sequence[Content]) -> MIMEBase:
+def _attach_table(contents: Sequence[Content]) -> MIMEPart:
     # In Base64, because mail changes the line breaks of plain text, also within a cell. Excel needs the BOM.
-    part = MIMEText("\ufeff" + _render_table(contents), "csv", "utf-8")
-    part.add_header("Content-Disposition", "attachment", filename="notices.csv")
+    table = _render_table(contents).encode("utf-8-sig")
+    part = MIMEPart()
+    part.set_content(table, "text", "csv", params={"charset": "utf-8"}, filename="notices.csv")
     return part
 
 

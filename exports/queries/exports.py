@@ -4,6 +4,7 @@ import logging
 import re
 from collections.abc import Iterable
 from datetime import timedelta
+from typing import Any
 from uuid import UUID
 
 from django.db.models import BooleanField, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Value, Window
@@ -11,7 +12,7 @@ from django.db.models.functions import Greatest, Lower, RowNumber
 from django.utils import timezone
 from structlog.contextvars import bind_contextvars
 
-from exports.access import Rows, TenantScope
+from exports.access import TenantScope
 from exports.models import CancellationRequest, CreationRequest, Delivery, Destination, ExportJob, OutboxMessage, Tenant
 from exports.queries.evidence_text import SHOWN_KEY_LENGTH
 from exports.queries.keyset import Keyset
@@ -205,7 +206,7 @@ def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
     return ids
 
 
-def _filter_by_tenant(rows: Rows, scope: TenantScope) -> Rows:
+def _filter_by_tenant[Rows: QuerySet[Any]](rows: Rows, scope: TenantScope) -> Rows:
     """Filter `rows` to the tenants in `scope`.
 
     Filter even if `scope` includes all tenants, because the query needs a condition on the tenant ID to use

@@ -4,21 +4,13 @@ Each page is requested with a signed cursor. The cursor identifies the row just 
 that page, so concurrent inserts cannot cause rows to be repeated or skipped.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import Any
 
 from django.core import signing
 from django.core.exceptions import ValidationError
-from django.db.models import Field, Q
-
-if TYPE_CHECKING:
-    from django.db.models import Model, QuerySet
-
-RowT = TypeVar("RowT")
-ModelT = TypeVar("ModelT", bound="Model")
+from django.db.models import Field, Model, Q, QuerySet
 
 
 class InvalidCursorError(ValueError):
@@ -26,7 +18,7 @@ class InvalidCursorError(ValueError):
 
 
 @dataclass(frozen=True, slots=True)
-class Page(Generic[RowT]):
+class Page[RowT]:
     rows: list[RowT]
     next_cursor: str | None
     previous_cursor: str | None
@@ -65,7 +57,7 @@ class Keyset:
             return not self.descending
         return self.descending
 
-    def page(self, rows: QuerySet[ModelT], size: int, cursor: str | None = None) -> Page[ModelT]:
+    def page[ModelT: Model](self, rows: QuerySet[ModelT], size: int, cursor: str | None = None) -> Page[ModelT]:
         """Return a `Page` of up to `size` rows, starting from `cursor`.
 
         Raise InvalidCursorError if the cursor is invalid.
@@ -85,7 +77,7 @@ class Keyset:
             return self._page(kept[::-1], has_next=True, has_previous=has_more)
         return self._page(kept, has_next=has_more, has_previous=True)
 
-    def _fetch(self, rows: QuerySet[ModelT], limit: int, *, backwards: bool) -> list[ModelT]:
+    def _fetch[ModelT: Model](self, rows: QuerySet[ModelT], limit: int, *, backwards: bool) -> list[ModelT]:
         ordered = rows.order_by(*self.ordering(backwards=backwards))
         if not self.partitions:
             return list(ordered[:limit])
@@ -96,7 +88,7 @@ class Keyset:
         found.sort(key=attrgetter(*self.columns), reverse=self._descends(backwards=backwards))
         return found[:limit]
 
-    def _page(self, rows: list[ModelT], *, has_next: bool, has_previous: bool) -> Page[ModelT]:
+    def _page[ModelT: Model](self, rows: list[ModelT], *, has_next: bool, has_previous: bool) -> Page[ModelT]:
         next_cursor = None
         if rows and has_next:
             next_cursor = self._cursor(rows[-1], backwards=False)

@@ -4,11 +4,12 @@ A duplicate wake-up message repeats the evaluation, so a policy must have no sid
 rules, set EXPORT_POLICY to a class that implements `Policy`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from dataclasses import dataclass
+from datetime import datetime
 from enum import StrEnum
-from typing import TYPE_CHECKING, Protocol, cast
+from typing import Protocol, cast
+from uuid import UUID
 
 from django.utils.module_loading import import_string
 
@@ -18,15 +19,9 @@ from exports.contracts.contract import Contract
 from exports.contracts.pgp import can_sign, find_usable_keys
 from exports.contracts.versions import read_contract
 from exports.files.selections import find_contract_conflict
+from exports.models import ExportJob, Selection
+from exports.models.for_policy import ExportForPolicy
 from exports.queue.replacements import find_replacement_conflict
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-    from uuid import UUID
-
-    from exports.models import ExportJob, Selection
-    from exports.models.for_policy import ExportForPolicy
 
 
 @dataclass(frozen=True, slots=True)

@@ -189,7 +189,7 @@ def _is_held(job: ExportJob) -> bool:
     try:
         woken = find_for_policy(job.id)
         return woken is not None and isinstance(get_policy().evaluate(woken), PolicyHold)
-    except (DatabaseError, InterfaceError):
+    except DatabaseError, InterfaceError:
         raise
     except Exception:  # A faulty custom policy must not abort the sweep.
         logger.exception("policy_evaluation_failed")

@@ -6,15 +6,13 @@ The first key encrypts, and any key can decrypt. A credential never appears in a
 import json
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, fields
-from typing import Final, Self, TypeVar
+from typing import Final, Self
 
 from cryptography.fernet import Fernet, InvalidToken, MultiFernet
 
 from exports.errors import ExportError
 
 _MAX_SECRET_LENGTH: Final = 65_536  # In characters of JSON. The largest real keys have fewer than 20,000.
-
-AnyCredential = TypeVar("AnyCredential", bound="Credential")
 
 
 class SecretError(ExportError):
@@ -65,7 +63,9 @@ def decrypt(token: bytes, keys: Sequence[str]) -> Secret:
     return decrypt_as(Secret, token, keys)
 
 
-def decrypt_as(kind: type[AnyCredential], token: bytes, keys: Sequence[str]) -> AnyCredential:
+def decrypt_as[AnyCredential: Credential](
+    kind: type[AnyCredential], token: bytes, keys: Sequence[str]
+) -> AnyCredential:
     """Decrypt a stored credential. Raise SecretError if none of the encryption keys can decrypt it."""
     try:
         text = _load_keyring(keys).decrypt(token)

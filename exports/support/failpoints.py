@@ -5,17 +5,12 @@ process, call `arm()`. To arm failpoints in a child process, set EXPORT_FAILPOIN
 "claim.after=kill,build.before=raise:2".
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import threading
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from exports.errors import ExportError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _armed: dict[str, Callable[[], object]] = {}
 _lock = threading.Lock()

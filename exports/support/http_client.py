@@ -156,7 +156,7 @@ def _convert_errors() -> Iterator[None]:
         yield
     except ReadTimeoutError:
         raise TimeoutError("timed out") from None
-    except (HTTPError, http.client.HTTPException, ValueError):
+    except HTTPError, http.client.HTTPException, ValueError:
         raise MalformedResponseError from None
 
 

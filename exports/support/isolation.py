@@ -49,7 +49,7 @@ def run_isolated(
     arguments: Sequence[object] = (),
     *,
     open_copy: Callable[[], IO[bytes]] = TemporaryFile,
-) -> Generator[Any, None, None]:
+) -> Generator[Any]:
     """Run a generator function in a child process, and yield its values.
 
     Closing the returned iterator kills the child process.

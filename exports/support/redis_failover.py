@@ -29,7 +29,7 @@ class PrimaryConnection(redis.Connection):
 class PrimarySSLConnection(PrimaryConnection, redis.SSLConnection):
     def __init__(self, **options: Any) -> None:
         if options.get("ssl_ca_certs"):
-            # Python 3.13 and later demand extensions that private authorities often omit, such as the authority key
+            # Python demands extensions that private authorities often omit, such as the authority key
             # identifier. The signatures, the dates and the host name are verified without this flag too.
             options["ssl_exclude_verify_flags"] = [ssl.VERIFY_X509_STRICT]
         super().__init__(**options)

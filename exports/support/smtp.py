@@ -1,6 +1,6 @@
 """SMTP clients that have a total timeout, and greet the server with a name that it accepts.
 
-`EMAIL_TIMEOUT` applies to each socket operation separately, so a server that responds slowly could otherwise block
+smtplib's timeout applies to each socket operation separately, so a server that responds slowly could otherwise block
 a worker forever.
 """
 
@@ -40,6 +40,10 @@ def _get_greeting_name() -> str | None:
     except ValueError:
         return host.encode("idna").decode() if "." in host else None
     return f"[IPv6:{address}]" if isinstance(address, IPv6Address) else f"[{address}]"
+
+
+class AddressError(smtplib.SMTPException):
+    """An address cannot be written in SMTP, although Django's forms may accept it."""
 
 
 class Client(smtplib.SMTP):

@@ -6,7 +6,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from datetime import datetime
 from importlib import import_module
-from typing import ClassVar, Final, NamedTuple, Protocol, TypeVar
+from typing import ClassVar, Final, NamedTuple, Protocol
 from uuid import UUID
 
 from exports.choices import HoldCause, TransportKind
@@ -22,7 +22,6 @@ from exports.states import FailureReason, PublishingResult, WriteResult
 from exports.support.credentials import Credential
 from exports.support.stop_signal import StopSignal
 
-T = TypeVar("T")
 PutNotice = Callable[[str, bytes], None]
 """Takes a file's name and its content."""
 
@@ -95,10 +94,10 @@ class AttemptContext(DeliveryRecorder, Protocol):
     def final_name(self) -> str:
         """The data file's name at the partner. The first access reserves its sequence number."""
 
-    def read(self, read: Callable[[], T]) -> T:
+    def read[T](self, read: Callable[[], T]) -> T:
         """Run a query, and repeat it after a lost connection for as long as the lease lasts."""
 
-    def write_idempotent(self, statement: Callable[[], T]) -> T:
+    def write_idempotent[T](self, statement: Callable[[], T]) -> T:
         """Like `read()`, for a write that is safe to repeat. A change of status is not."""
 
     def report_uploaded(self, size: int) -> None:

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import datetime
 from functools import cached_property, partial
-from typing import TypeVar, assert_never
+from typing import assert_never
 from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError
@@ -31,8 +31,6 @@ from exports.worker.progress import ProgressTracker
 from exports.worker.writes import AttemptWrites, FinalWriteResult
 
 logger = logging.getLogger(__name__)
-
-T = TypeVar("T")
 
 
 class Attempt:
@@ -109,14 +107,14 @@ class Attempt:
             worker.watcher.forget(attempt_id)
             self.lease.finish()
 
-    def read(self, read: Callable[[], T]) -> T:
+    def read[T](self, read: Callable[[], T]) -> T:
         """Run a read-only query and return its result.
 
         If the connection is lost, retry until the export attempt's lease expires.
         """
         return retry_idempotent(read, deadline=self.lease.current_until)
 
-    def write_idempotent(self, statement: Callable[[], T]) -> T:
+    def write_idempotent[T](self, statement: Callable[[], T]) -> T:
         """Run an idempotent database write. If the connection is lost, retry for as long as the lease is valid.
 
         Status changes are not idempotent, so they must use the methods of `self.writes` instead.
@@ -228,7 +226,7 @@ class Attempt:
         """
         try:
             self.write_idempotent(write)
-        except (DatabaseError, InterfaceError):
+        except DatabaseError, InterfaceError:
             logger.exception("hold_write_failed")
 
 

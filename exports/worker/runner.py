@@ -68,7 +68,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
             if isinstance(decision, Allow) and (reason := describe_source_wait(export)):
                 hold_for_sources(job, reason, worker.worker_id)
                 decision = PolicyHold(reason)
-        except (OperationalError, InterfaceError):
+        except OperationalError, InterfaceError:
             raise
         except Exception as error:
             # A few messages that are redelivered forever would fill the broker's short queue, and stop all tenants.

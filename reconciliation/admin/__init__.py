@@ -5,7 +5,11 @@ the `reconciliation` database alias. They use the same authentication and permis
 console.
 """
 
-# ruff: noqa: PLC0415 - processes without the console must not import it
+# Processes without the console must not import it.
+lazy from exports.admin.exports.action_page import register_action
+lazy from reconciliation.admin.bulk import register_bulk_action
+lazy from reconciliation.admin.correct import CorrectView, LateAnswerView
+lazy from reconciliation.admin.reconcile import ReconcileView
 
 
 def register() -> None:
@@ -13,11 +17,6 @@ def register() -> None:
 
     Call this before the URLconf is loaded.
     """
-    from exports.admin.exports.action_page import register_action
-    from reconciliation.admin.bulk import register_bulk_action
-    from reconciliation.admin.correct import CorrectView, LateAnswerView
-    from reconciliation.admin.reconcile import ReconcileView
-
     for action in (ReconcileView, CorrectView, LateAnswerView):
         register_action(action)
     register_bulk_action()

@@ -64,7 +64,7 @@ def run_installation(bench: Bench) -> Iterator[Process]:
 
 
 @contextmanager
-def run_web(bench: Bench, tenant: Tenant) -> Iterator["Api"]:
+def run_web(bench: Bench, tenant: Tenant) -> Iterator[Api]:
     """Run the web process, and yield an API client with permission to cancel the tenant's exports."""
     token = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"]).token
     with listen_on_free_port([find_free_port()]) as listener:

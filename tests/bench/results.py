@@ -11,15 +11,12 @@ from datetime import UTC, datetime
 from fnmatch import fnmatchcase
 from pathlib import Path
 from statistics import median
-from typing import ParamSpec
 
 from exports import __version__
 from tests.bench.bench import Sizes
 
 FSYNC_SAMPLES = 50
 HEADERS = ("part", "measure", "value", "target", "", "detail")
-
-_Params = ParamSpec("_Params")
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,7 +172,7 @@ def compare(
     return Figure(measure, median(ratios), unit, at_least, at_most, f"{durations}; {format_rounds(ratios)}")
 
 
-def measure_seconds(function: Callable[_Params, object], *args: _Params.args, **kwargs: _Params.kwargs) -> float:
+def measure_seconds[**Params](function: Callable[Params, object], *args: Params.args, **kwargs: Params.kwargs) -> float:
     """Call a function and return the elapsed wall-clock time."""
     start = time.monotonic()
     function(*args, **kwargs)

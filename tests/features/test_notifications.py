@@ -7,7 +7,7 @@ import pytest
 
 from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.partner import PartnerAccount
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from tests.support.background import run_job
 from tests.support.console.pages import submit_form, text_of
 from tests.support.constants import ALIASES
@@ -42,10 +42,8 @@ def test_subscriber_gets_an_email_about_a_delivery(
     viewer = shop.sign_in_as("Export viewers", email="vera@example.org")
 
     with MailServer() as server:
-        settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
         settings.HAS_MAIL_SERVER = True
-        for name, value in mail_options(server.url).items():
-            setattr(settings, name, value)
+        settings.MAILERS = {"default": mailer_options(server.url)}
         submit_form(viewer, SUBSCRIBE, tenant=shop.tenant.id, kinds=["export.Completed"])
         shop.export()
         run_job("exports.notify")

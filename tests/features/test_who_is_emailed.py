@@ -11,7 +11,7 @@ from django.contrib.auth.models import Group, Permission, User
 from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.feed_kinds import FeedKind
 from exports.models import Channel, ContactImport, Destination, FeedEvent, Interval, Subscription, Tenant
 from exports.notifications.messages import as_chat, as_json, as_text, summarize_topics
@@ -57,9 +57,7 @@ FOR_A_COLLEAGUE = "This is for a colleague with the role"
 def server(settings: Any) -> Iterator[MailServer]:
     with MailServer() as serving:
         settings.HAS_MAIL_SERVER = True
-        settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
-        for name, value in mail_options(serving.url).items():
-            setattr(settings, name, value)
+        settings.MAILERS = {"default": mailer_options(serving.url)}
         yield serving
 
 
@@ -536,12 +534,12 @@ def test_email_outlasts_a_long_outage_of_the_mail_server(
         tenant=destination.tenant, by_email=True, failing_since=timezone.now() - timedelta(days=9)
     )
     report(FeedKind.UNREACHABLE)(destination)
-    port, settings.EMAIL_PORT = settings.EMAIL_PORT, 9
+    port, settings.MAILERS["default"]["OPTIONS"]["port"] = settings.MAILERS["default"]["OPTIONS"]["port"], 9
     for _ in range(MAX_MESSAGES_PER_HOUR):
         assert collect(server) == {}
         Subscription.objects.update(due_at=timezone.now())
 
-    settings.EMAIL_PORT = port
+    settings.MAILERS["default"]["OPTIONS"]["port"] = port
     assert collect(server)["vera"]["Subject"] == f"Partner cannot be reached: {destination.name}"
     report(FeedKind.FAILED)(destination)
     assert collect(server), "Failed tries do not count as messages."

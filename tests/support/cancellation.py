@@ -1,7 +1,5 @@
 """Build and submit cancellation requests under the web process's database role."""
 
-from __future__ import annotations
-
 import uuid
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

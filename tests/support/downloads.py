@@ -75,7 +75,7 @@ class PrintShop:
     client: RoleClient
 
     @classmethod
-    def create(cls, **terms: Any) -> "PrintShop":
+    def create(cls, **terms: Any) -> PrintShop:
         tenant = TenantFactory.create(contacts=CONTACTS)
         terms = {"columns": ["external_id", "email"], "file_name": "appeal.csv", "keep_days": 30} | terms
         destination = DestinationFactory.create(tenant=tenant, kind="download", approved=True, terms=terms)

@@ -89,7 +89,7 @@ def collect_notices(recipient: Recipient) -> list[dict[str, Any]]:
 
 def list_attachments(mail: EmailMessage) -> dict[str, bytes]:
     """Return an email's attachments by name, as its recipient gets them."""
-    received = message_from_bytes(mail.message().as_bytes(linesep="\r\n"), policy=policy.default)
+    received = message_from_bytes(mail.message(policy=policy.SMTP).as_bytes(), policy=policy.default)
     return {part.get_filename(): part.get_payload(decode=True) for part in received.iter_attachments()}
 
 

@@ -1,7 +1,5 @@
 """Start the application's real processes against the test database, and capture their output."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -7,14 +7,12 @@ A new thread inherits the role of its parent thread. Failpoint callbacks are tes
 run as the schema owner.
 """
 
-from __future__ import annotations
-
 import inspect
 import threading
 from contextlib import contextmanager
 from functools import partial
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from allauth.account.views import ReauthenticateView
 from django.db import DEFAULT_DB_ALIAS, connections
@@ -26,9 +24,6 @@ from exports.support import failpoints
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-Params = ParamSpec("Params")
-Result = TypeVar("Result")
-Instance = TypeVar("Instance")
 
 OWNER = DEFAULT_DB_ALIAS
 _local = threading.local()
@@ -55,7 +50,9 @@ def role(alias: str) -> Iterator[None]:
         _local.alias = previous_alias
 
 
-def run_as(alias: str, function: Callable[Params, Result], /, *args: Params.args, **kwargs: Params.kwargs) -> Result:
+def run_as[**Params, Result](
+    alias: str, function: Callable[Params, Result], /, *args: Params.args, **kwargs: Params.kwargs
+) -> Result:
     """Call a function under a database role.
 
     Raise TypeError if the function returns a QuerySet or generator. These are lazy, so their queries would
@@ -68,7 +65,7 @@ def run_as(alias: str, function: Callable[Params, Result], /, *args: Params.args
     return result
 
 
-def bind_role(alias: str, instance: Instance) -> Instance:
+def bind_role[Instance](alias: str, instance: Instance) -> Instance:
     """Make every public method of an object run under a database role, and return the object."""
     for name, _ in inspect.getmembers(type(instance), inspect.isfunction):
         if not name.startswith("_"):

@@ -1,7 +1,5 @@
 """Test helpers for waiting until a condition is true, and for blocking other sessions with database locks."""
 
-from __future__ import annotations
-
 import time
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING, Any

@@ -1,12 +1,10 @@
 """Run the production worker code inside the test process, and pause it at failpoints."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from django.conf import settings
 from django.db import connections
@@ -22,8 +20,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from exports.models import ExportJob
-
-Result = TypeVar("Result")
 
 
 class Message:
@@ -77,7 +73,7 @@ class LocalWorker:
         """Process one wake-up message for an export in a background thread, and return a `Future` for the result."""
         return self.call(lambda: self.run(job, using), using)
 
-    def call(self, work: Callable[[], Result], using: str = "worker") -> Future[Result]:
+    def call[Result](self, work: Callable[[], Result], using: str = "worker") -> Future[Result]:
         """Call a function in a background thread, and close the thread's database connections afterwards."""
         future = self._pool.submit(_call_and_disconnect, work, using)
         self._calls.append(future)
@@ -93,7 +89,7 @@ class LocalWorker:
         self._pool.shutdown(wait=True)
 
 
-def _call_and_disconnect(work: Callable[[], Result], using: str) -> Result:
+def _call_and_disconnect[Result](work: Callable[[], Result], using: str) -> Result:
     try:
         return work()
     finally:

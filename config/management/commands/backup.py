@@ -19,6 +19,7 @@ from config.local_installation import (
 )
 from config.management.base import ArchiveCommand
 from exports.support.program import WORK_DIR, locate_page
+lazy from config.embedded import backups, integrity  # Only `run` needs this package.
 
 UNENCRYPTED = (
     "It contains personal data and the installation's secrets, unencrypted. "
@@ -97,8 +98,6 @@ def _prepare_directory(run_directory: Path | None, *, is_daily: bool) -> Path:
         directory.mkdir(mode=0o700, exist_ok=True)
         return directory
 
-    from config.embedded import integrity  # noqa: PLC0415 - only `run` needs this package
-
     directory = get_backup_directory(run_directory if is_daily else WORK_DIR)
     integrity.check_disk(directory)
     directory.mkdir(mode=0o700, exist_ok=True)
@@ -135,8 +134,6 @@ def _open_database(run_directory: Path | None) -> AbstractContextManager[str]:
             f"{run_directory} has no installation. If it is in another directory, set RUN_DIR. "
             f"For other kinds of installation, see {locate_page('guides/back-up-and-restore.md')}."
         )
-
-    from config.embedded import backups, integrity  # noqa: PLC0415 - only `run` needs this package
 
     integrity.check_data(run_directory)
     return backups.open_database(run_directory)

@@ -13,6 +13,7 @@ from config.dev.demo.warm_up import warm_up
 from config.embedded.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.management.base import StandaloneCommand, add_directory_argument
 from exports.support.program import advise_on_packages
+lazy from config.dev.demo.run import run_demo  # It takes seconds, which the warm-up can use.
 
 
 class Command(StandaloneCommand):
@@ -33,8 +34,6 @@ class Command(StandaloneCommand):
         handle_stop_signals()
         try:
             with nullcontext() if directory.exists() else warm_up():
-                from config.dev.demo.run import run_demo  # noqa: PLC0415 - takes seconds, which the warm-up can use
-
                 succeeded = run_demo(directory, self.report, once=once, reload=reload)
         except ShutdownRequestedError:
             sys.exit(130)  # The conventional status after Ctrl-C.

@@ -10,6 +10,7 @@ from config.backups.archive import open_archive
 from config.local_installation import SETTINGS_FILE, is_database_configured, load_installation_settings
 from config.management.base import ArchiveCommand
 from exports.support.program import format_command, locate_page
+lazy from config.embedded.backups import restore_directory  # Only `run` has these servers.
 
 NEXT_STEPS = """\
 Restored the backup of {time:%Y-%m-%d %H:%M:%S} UTC. All exports are frozen until an administrator has reviewed it.
@@ -44,8 +45,6 @@ class Command(ArchiveCommand):
             if directory is None or is_database_configured():
                 database.restore(archive)
             else:
-                from config.embedded.backups import restore_directory  # noqa: PLC0415 - only `run` has these servers
-
                 restore_directory(directory, archive)
                 self.report(NO_BACKUP_DIR.format(file=directory / SETTINGS_FILE))
                 if "BACKUP_PGP_KEY" in archive.settings:

@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from datetime import timedelta
 from functools import wraps
-from typing import TypeVar, TypeVarTuple
 from uuid import UUID
 
 from django.contrib.auth.models import User
@@ -28,9 +27,6 @@ ALL_TENANTS = "all"
 
 PREVIEW_AUDIT_INTERVAL = timedelta(minutes=10)
 
-Arguments = TypeVarTuple("Arguments")
-Result = TypeVar("Result")
-
 
 class TenantRequiredError(Exception):
     """Raised if a page requires a single tenant and none is selected.
@@ -47,7 +43,9 @@ class MissingPermissionError(PermissionDenied):
         self.permissions = permissions
 
 
-def per_request(function: Callable[[HttpRequest, *Arguments], Result]) -> Callable[[HttpRequest, *Arguments], Result]:
+def per_request[*Arguments, Result](
+    function: Callable[[HttpRequest, *Arguments], Result],
+) -> Callable[[HttpRequest, *Arguments], Result]:
     """Cache the results of `function` on the request, so that it runs at most once for the same arguments."""
 
     @wraps(function)

@@ -4,11 +4,10 @@ from typing import Any
 from urllib.parse import urlencode
 
 from django.contrib.admin import ModelAdmin, SimpleListFilter
-from django.db.models import Model
+from django.db.models import Model, QuerySet
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.access import Rows
 from exports.admin.base.access import may
 from exports.states import EventKind
 
@@ -33,20 +32,20 @@ class ChoiceFilter(SimpleListFilter):
     """
 
     def __init__(
-        self, request: HttpRequest, params: dict[str, list[str]], model: type[Model], model_admin: "ModelAdmin[Any]"
+        self, request: HttpRequest, params: dict[str, list[str]], model: type[Model], model_admin: ModelAdmin[Any]
     ) -> None:
         super().__init__(request, params, model, model_admin)
         value = self.value()
         if value and value not in dict(self.lookup_choices):
             self.lookup_choices.append((value, value))
 
-    def queryset(self, _request: HttpRequest, queryset: Rows) -> Rows:
+    def queryset[Rows: QuerySet[Any]](self, _request: HttpRequest, queryset: Rows) -> Rows:
         value = (self.value() or "").strip()
         if not value:
             return queryset
         return self.filter_by(queryset, value)
 
-    def filter_by(self, rows: Rows, value: str) -> Rows:
+    def filter_by[Rows: QuerySet[Any]](self, rows: Rows, value: str) -> Rows:
         """Return the rows that match `value`. An unknown value matches no rows."""
         return rows.filter(**{str(self.parameter_name): value})
 
@@ -66,7 +65,7 @@ class OpenHoldFilter(ChoiceFilter):
     def lookups(self, _request: HttpRequest, _model_admin: object) -> Choices:
         return [("open", "Active"), ("ended", "Ended")]
 
-    def filter_by(self, rows: Rows, value: str) -> Rows:
+    def filter_by[Rows: QuerySet[Any]](self, rows: Rows, value: str) -> Rows:
         if value == "open":
             return rows.filter(ended_at__isnull=True)
         if value == "ended":

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import date, datetime, time
 from enum import Enum, auto
-from typing import Any, TypeVar
+from typing import Any
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -28,8 +28,6 @@ DEFAULT_REQUIRED_MESSAGE = forms.Field().error_messages["required"]
 NAME_RULE = "Use only the letters a to z, digits, hyphens and underscores."
 """Replaces the error of a `SlugField`, which names that term."""
 INCOMPLETE_FORM = "This page is incomplete. Nothing was changed. Reload it and try again."
-
-FieldT = TypeVar("FieldT", bound=forms.Field)
 
 
 class FormStep(Enum):
@@ -139,7 +137,7 @@ def short_text(
     )
 
 
-def conditional(field: FieldT) -> FieldT:
+def conditional[FieldT: forms.Field](field: FieldT) -> FieldT:
     """Mark a field as conditionally required, so that it is not labelled as optional.
 
     The form's `clean()` enforces the requirement.

@@ -19,14 +19,16 @@ from exports.admin.base.views import Route, build_urls
 from exports.compat.changelist import CursorChangeList, IncorrectLookupParameters
 from exports.compat.model_admin import RecordAdmin
 from exports.models import AuditEntry
-from exports.queries.keyset import InvalidCursorError, Keyset, ModelT, Page
+from exports.queries.keyset import InvalidCursorError, Keyset, Page
 
 CURSOR_VAR = "at"
 MAX_SHOWN_CHANGES = 10
 PAGE_SIZE = 50
 
 
-def paginate(request: HttpRequest, rows: QuerySet[ModelT], keyset: Keyset, size: int = PAGE_SIZE) -> Page[ModelT]:
+def paginate[ModelT: Model](
+    request: HttpRequest, rows: QuerySet[ModelT], keyset: Keyset, size: int = PAGE_SIZE
+) -> Page[ModelT]:
     """Return the requested page of `rows`, for use with the `{% pagination %}` template tag.
 
     Raise BadRequest if the request has an invalid cursor.
@@ -45,7 +47,7 @@ def _omit_only_tenant(request: HttpRequest, columns: Iterable[Any]) -> list[Any]
 
 class KeysetChangeList(CursorChangeList):
     cursor_parameter = CURSOR_VAR
-    model_admin: "ConsoleAdmin"
+    model_admin: ConsoleAdmin
     page: Page[Model]
 
     def get_title(self) -> str:

@@ -58,7 +58,7 @@ class TypedSelect(forms.Select):
         )
 
     @classmethod
-    def for_options(cls, options_by_type: Mapping[str, Sequence[str]]) -> "TypedSelect":
+    def for_options(cls, options_by_type: Mapping[str, Sequence[str]]) -> TypedSelect:
         """Build the widget from the options that each field type allows."""
         types: dict[str, list[str]] = {}
         for field_type, options in options_by_type.items():

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
+from typing import Any, ClassVar, NamedTuple
 from uuid import UUID
 
 from django.contrib import admin, messages
@@ -42,8 +42,6 @@ Breadcrumbs = list[tuple[str, str]]
 """The label and URL of each parent page, outermost first."""
 Route = tuple[str, type["Page[Any]"], str]
 """The path of a page, its class and its URL name."""
-
-Record = TypeVar("Record", bound=Model)
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +101,7 @@ def reject_null_characters(fields: QueryDict) -> None:
 
 
 @dataclass(frozen=True, eq=False, repr=False)
-class RecordType(Generic[Record]):
+class RecordType[Record: Model]:
     """A kind of record that has pages. Their URLs name the record as `pk`.
 
     Attributes:
@@ -135,7 +133,7 @@ class RecordType(Generic[Record]):
         return get_object_or_404(self.filter_visible(request), pk=pk)
 
 
-class Page(TemplateView, Generic[Record]):
+class Page[Record: Model](TemplateView):
     """A console page. Before any handler runs, it checks the user's permission and the record's tenant.
 
     Attributes:
@@ -258,7 +256,7 @@ class Page(TemplateView, Generic[Record]):
         return self.render_template("admin/exports/notice.html", status=status, notice=notice, **context)
 
 
-class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to the type checker only
+class FormPage[Record: Model](Page[Record], FormView):  # type: ignore[type-arg] # generic to the type checker only
     """A console page with one form, or only a button. Subclasses implement `act()`.
 
     Attributes:

@@ -90,11 +90,11 @@ class BulkActionType:
 
     label: str
     title: str
-    plan_page: Callable[[HttpRequest, "BulkView"], HttpResponse]
+    plan_page: Callable[[HttpRequest, BulkView], HttpResponse]
     stale_guard: StaleGuard
-    read_state: Callable[["BulkView"], object] | None = None
+    read_state: Callable[[BulkView], object] | None = None
     is_dangerous: bool = False
-    result_page: Callable[[HttpRequest, "BulkView"], HttpResponse | None] | None = None
+    result_page: Callable[[HttpRequest, BulkView], HttpResponse | None] | None = None
 
     def __post_init__(self) -> None:
         if (self.stale_guard is StaleGuard.STATE) != (self.read_state is not None):

@@ -61,8 +61,8 @@ class NameConflict(NamedTuple):
         possible_sender: The earlier export that may have left it there, unless the partner has denied that since.
     """
 
-    blocked: "Situation"
-    possible_sender: "Situation | None"
+    blocked: Situation
+    possible_sender: Situation | None
 
 
 @dataclass(slots=True, eq=False)
@@ -91,7 +91,7 @@ class Situation:
     history: History
     status_badge: Badge
     holds: list[ActiveHold]
-    same_key: list["Situation"] = field(repr=False)
+    same_key: list[Situation] = field(repr=False)
     withdrawal: CancellationRequest | None
     refusal: str = ""
     may_have_arrived: bool = True
@@ -107,7 +107,7 @@ class Situation:
         return self.history.job
 
     @property
-    def original(self) -> "Situation":
+    def original(self) -> Situation:
         return next(situation for situation in self.same_key if situation.job.replaces_job_id is None)
 
     @property
@@ -191,7 +191,7 @@ class Situation:
         return is_beyond_repair(case) or (self.job.status == Status.FAILED and is_acknowledged(case))
 
     @property
-    def incomplete_failure(self) -> "Situation | None":
+    def incomplete_failure(self) -> Situation | None:
         """The failure with this delivery key that left the partner with a part, which no replacement can complete."""
         for other in self.same_key:
             if not other.is_undelivered or (other.is_disputed and other.has_yes):
@@ -245,7 +245,7 @@ class Situation:
         return find_refused_pair([situation.history for situation in self.same_key])
 
     @property
-    def probable_sender(self) -> "Situation | None":
+    def probable_sender(self) -> Situation | None:
         """The earlier export whose file the partner probably has, if their server has refused this replacement."""
         pair = self.refused_pair
         if pair is None or pair.replacement != self.job:
@@ -283,16 +283,16 @@ class Situation:
         return None
 
     @property
-    def failures(self) -> list["Situation"]:
+    def failures(self) -> list[Situation]:
         return [situation for situation in self.same_key if situation.job.status == Status.FAILED]
 
     @property
-    def disputed_failure(self) -> "Situation | None":
+    def disputed_failure(self) -> Situation | None:
         """An export with this delivery key that is recorded as failed, although its file seems to have arrived."""
         return next((failure for failure in self.failures if failure.is_disputed), None)
 
     @property
-    def dismissed_failure(self) -> "Situation | None":
+    def dismissed_failure(self) -> Situation | None:
         """The latest failure with this delivery key, if it was dismissed and nobody has replaced it since.
 
         Only that failure needs attention, so its dismissal stands for the original and all its replacements.
@@ -363,7 +363,7 @@ class Situation:
         return self.has_replaceable_status and self.replacement is None and not self.refusal
 
     @property
-    def unproved_deliveries(self) -> list["Situation"]:
+    def unproved_deliveries(self) -> list[Situation]:
         """The exports with this delivery key whose outcome is unknown, disputed, or a failure on a person's word."""
         unproved = []
         for situation in self.same_key:
@@ -374,14 +374,14 @@ class Situation:
         return unproved
 
     @property
-    def other_deliveries(self) -> list["Situation"]:
+    def other_deliveries(self) -> list[Situation]:
         """The other exports with this delivery key whose file has arrived, or may have."""
         unproved = self.unproved_deliveries
         others = [other for other in self.same_key if other is not self]
         return [other for other in others if other in unproved or other.can_be_recalled]
 
     @property
-    def undenied_deliveries(self) -> list["Situation"]:
+    def undenied_deliveries(self) -> list[Situation]:
         """Those of `unproved_deliveries` about which the partner's latest answer is not that it never arrived."""
         undenied = []
         for delivery in self.unproved_deliveries:
@@ -391,13 +391,13 @@ class Situation:
         return undenied
 
     @property
-    def stoppable_replacement(self) -> "Situation | None":
+    def stoppable_replacement(self) -> Situation | None:
         """The replacement that can still be cancelled. It can be this export."""
         latest = self.same_key[-1]
         return latest if latest.job.replaces_job_id and latest.is_cancellable else None
 
     @property
-    def surviving_replacement(self) -> "Situation | None":
+    def surviving_replacement(self) -> Situation | None:
         """`stoppable_replacement`, if it would still be sent after this export is cancelled."""
         replacement = self.stoppable_replacement
         if replacement is None or replacement is self or replacement.is_not_needed:
@@ -405,7 +405,7 @@ class Situation:
         return replacement
 
     @property
-    def unwanted_replacement(self) -> "Situation | None":
+    def unwanted_replacement(self) -> Situation | None:
         """`stoppable_replacement`, if an earlier file was reported, or the mailing withdrawn, after it was created."""
         replacement = self.stoppable_replacement
         if replacement is None or self.original.job.status == Status.COMPLETED:  # It then stops by itself (I8).

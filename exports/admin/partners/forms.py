@@ -9,7 +9,7 @@ from copy import copy
 from dataclasses import astuple, dataclass
 from enum import StrEnum
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, ClassVar, Final, NamedTuple, cast
+from typing import Any, ClassVar, Final, NamedTuple, cast
 
 from django import forms
 from django.http import HttpRequest, QueryDict
@@ -19,6 +19,7 @@ from exports.admin.base.rows import RowFormSet
 from exports.admin.base.views import Route
 from exports.admin.conditions import ContractConditionFormSet, GroupingFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_choice, get_label
+from exports.admin.exports.action_page import ExportAction
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet, SortKeyFormSet
 from exports.admin.partners.mailing import has_addresses
 from exports.admin.partners.widths import WidthForms, remove_width
@@ -36,9 +37,6 @@ from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.files.conditions import Fields
 from exports.models import Destination
-
-if TYPE_CHECKING:
-    from exports.admin.exports.action_page import ExportAction
 
 MAX_PASTED_LENGTH: Final = 20_000
 
@@ -245,7 +243,7 @@ class ConnectionForm(StepForm):
     """The terms that are entered when the partner is added."""
     pages: ClassVar[tuple[Route, ...]] = ()
     """The transport's own pages about a partner, with paths below the partner's URL."""
-    export_actions: ClassVar[tuple[type["ExportAction"], ...]] = ()
+    export_actions: ClassVar[tuple[type[ExportAction], ...]] = ()
 
     def __init__(self, data: QueryDict | None, *, draft: Draft, **kwargs: Any) -> None:
         super().__init__(data, **kwargs)

@@ -103,7 +103,7 @@ class SetPasswordView(views.PasswordResetConfirmView):
     template_name = "account/set_password.html"
     success_url = reverse_lazy("account_login")
 
-    def form_valid(self, form: "SetPasswordForm[User]") -> HttpResponse:
+    def form_valid(self, form: SetPasswordForm[User]) -> HttpResponse:
         response = super().form_valid(form)
         messages.success(self.request, f"Your password has been changed. Sign in as {form.user}.")
         return response

@@ -5,7 +5,7 @@ signature, but then refuses a token without a key ID, one that is signed with th
 provider whose clock is a second ahead.
 """
 
-from typing import Annotated, Any, Final, TypeVar
+from typing import Annotated, Any, Final
 
 import jwt
 from allauth.socialaccount.adapter import get_adapter
@@ -30,7 +30,6 @@ _PUBLIC_KEY_ALGORITHMS: Final = (
 )
 
 Text = Annotated[str, Field(pattern=r"^[^\x00]*$")]  # PostgreSQL cannot store NUL.
-Document = TypeVar("Document", bound=BaseModel)
 
 
 class Claims(BaseModel):
@@ -114,7 +113,7 @@ def _fetch(url: str, headers: dict[str, str]) -> object:
         return session.get(url, headers=headers).json()
 
 
-def _parse(model: type[Document], data: object, source: str) -> Document:
+def _parse[Document: BaseModel](model: type[Document], data: object, source: str) -> Document:
     try:
         return model.model_validate(data)
     except ValidationError as error:

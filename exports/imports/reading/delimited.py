@@ -62,7 +62,7 @@ class CsvReader(Reader):
 
     _quotes: StrayQuotes | None = None
 
-    def read(self) -> Generator[Batch, None, None]:
+    def read(self) -> Generator[Batch]:
         csv.field_size_limit(MAX_LINE_LENGTH)
         encoding, doubt = detect_encoding(self._file, self._settings.encoding, self._answers)
         if doubt:

@@ -126,7 +126,7 @@ class RowRepair:
             return False
         names = list(map(simplify, cells))
         # The header has given a number to each of its empty or repeated names.
-        if all(map(str.startswith, self._names, names)):
+        if all(map(str.startswith, self._names, names, strict=False)):
             return True
         if len(set(names).intersection(self._names)) > 1:
             raise ContactDataError(f"Line {line} is a second header, with other columns. Import each part by itself.")

@@ -55,10 +55,10 @@ class Batch(NamedTuple):
     def list_rows(self) -> list[list[str]]:
         return [record.split(SEPARATOR) for record in self.records]
 
-    def split(self, index: int) -> tuple["Batch", "Batch"]:
+    def split(self, index: int) -> tuple[Batch, Batch]:
         return Batch(self.lines[:index], self.records[:index]), Batch(self.lines[index:], self.records[index:])
 
-    def extend(self, other: "Batch") -> None:
+    def extend(self, other: Batch) -> None:
         self.lines.extend(other.lines)
         self.records.extend(other.records)
 
@@ -67,7 +67,7 @@ class Batch(NamedTuple):
         self.records.append(SEPARATOR.join([cell.replace(UNREADABLE, NOT_TEXT) for cell in cells]))
 
 
-def batched(rows: Iterable[Row]) -> Generator[Batch, None, None]:
+def batched(rows: Iterable[Row]) -> Generator[Batch]:
     batch = Batch([], [])
     length = 0
     for line, cells in rows:
@@ -104,7 +104,7 @@ class Reader:
         self._on_wait = on_wait
         self._size = file.seek(0, io.SEEK_END)
 
-    def read(self) -> Generator[Batch, None, None]:
+    def read(self) -> Generator[Batch]:
         """Yield all rows that are not blank lines. Their widths can differ."""
         raise NotImplementedError
 
@@ -117,7 +117,7 @@ class Reader:
 
 def run_parser(
     function: str, file: IO[bytes], failure: str, on_wait: Callable[[], None], *arguments: object
-) -> Generator[Any, None, None]:
+) -> Generator[Any]:
     file.seek(0)
     try:
         with closing(run_isolated(function, file, failure, on_wait, arguments, open_copy=open_temporary)) as values:
@@ -128,7 +128,7 @@ def run_parser(
         raise ContactDataError(str(error)) from None
 
 
-def read_blocks(file: IO[bytes], encoding: str) -> Generator[list[str], None, None]:
+def read_blocks(file: IO[bytes], encoding: str) -> Generator[list[str]]:
     """Yield a file's lines, with their line breaks, in lists of about MAX_BATCH_LENGTH characters."""
     file.seek(0)
     text = io.TextIOWrapper(file, encoding=encoding, errors="surrogateescape", newline="")
@@ -150,7 +150,7 @@ def read_blocks(file: IO[bytes], encoding: str) -> Generator[list[str], None, No
 class JsonLinesReader(Reader):
     """Reads one JSON object per line. The first row, on line 0, lists every key that occurs in any object."""
 
-    def read(self) -> Generator[Batch, None, None]:
+    def read(self) -> Generator[Batch]:
         return batched(self._read_rows())
 
     def _read_rows(self) -> Iterator[Row]:
@@ -180,7 +180,7 @@ class JsonLinesReader(Reader):
                 continue
             try:
                 record = json.loads(line)
-            except (ValueError, RecursionError):
+            except ValueError, RecursionError:
                 record = None
             yield number, record if isinstance(record, dict) else {}
 
@@ -191,7 +191,7 @@ class WorkbookReader(Reader):
     _percent = 0
     _other_sheets = ""
 
-    def read(self) -> Generator[Batch, None, None]:
+    def read(self) -> Generator[Batch]:
         failure = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
         messages = run_parser(
             "exports.imports.reading.workbooks.read_sheet", self._file, failure, self._on_wait, self._settings.sheet

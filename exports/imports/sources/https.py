@@ -51,7 +51,7 @@ class Download:
         self._password = password
         self.modified_at: datetime | None = None
 
-    def stream(self) -> Generator[bytes, None, None]:
+    def stream(self) -> Generator[bytes]:
         """Yield the file's content in blocks. Redirects are followed, and checked like the first address.
 
         Raises:

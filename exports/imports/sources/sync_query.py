@@ -41,7 +41,7 @@ MAX_CPU_SECONDS: Final = 60
 MAX_PART_LENGTH: Final = 256 * 1024
 MAX_MESSAGE_LENGTH: Final = 500
 
-_Batches = Generator[Sequence[Sequence[object]], None, None]
+_Batches = Generator[Sequence[Sequence[object]]]
 
 # These settings of the server would change values, or cut the result short without an error.
 _CONFIGURE_POSTGRESQL: Final = f"""
@@ -266,7 +266,7 @@ def _open_socket(addresses: Sequence[str], port: int) -> socket.socket:
 def _make_tls_context(sync: SyncRequest) -> ssl.SSLContext:
     context = ssl.create_default_context(cadata=sync.ca_certificate or None)
     if sync.ca_certificate:
-        # Python 3.13 and later demand extensions that private authorities often omit. libpq does not.
+        # Python demands extensions that private authorities often omit. libpq does not.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     if not sync.verifies_certificate:
         context.check_hostname = False

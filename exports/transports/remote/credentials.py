@@ -7,11 +7,11 @@ from django.db import DatabaseError, InterfaceError
 from exports.conf import get_settings
 from exports.database.lost_response import retry_idempotent
 from exports.models import DestinationSecret
-from exports.support.credentials import AnyCredential, SecretError, decrypt_as
+from exports.support.credentials import Credential, SecretError, decrypt_as
 from exports.transports.remote.terms import AccountTerms
 
 
-def read_credential(kind: type[AnyCredential], terms: AccountTerms) -> AnyCredential:
+def read_credential[AnyCredential: Credential](kind: type[AnyCredential], terms: AccountTerms) -> AnyCredential:
     """Return the decrypted credential, or raise SecretError."""
     stored = DestinationSecret.objects.filter(id__in=[terms.credential_id] if terms.credential_id else [])
     try:

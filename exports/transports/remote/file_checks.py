@@ -12,10 +12,13 @@ from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import find_standing_cancellations, load_case
 from exports.states import Status
 from exports.support.failpoints import failpoint
-from exports.transports.remote.server import ServerTransport, Session
+from exports.transports.remote.server import ServerTransport
+from exports.transports.remote.session import RemoteSession
 
 
-def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], observed_by: str) -> None:
+def check_files[Session: RemoteSession](
+    transport: ServerTransport[Session], jobs: Sequence[ExportJob], observed_by: str
+) -> None:
     with closing(transport.open_session()) as session:
         session.set_deadline(transport.contract.connection.deadline_seconds)  # Reading back a large file takes time.
         for job in jobs:
@@ -36,7 +39,7 @@ def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], 
             _append(job, LaterCheck(files=files), observed_by)
 
 
-def _repair(
+def _repair[Session: RemoteSession](
     transport: ServerTransport[Session], session: Session, job: ExportJob, case: Case, observed_by: str
 ) -> None:
     """Publish the control files that the partner has reported as missing in `case`."""

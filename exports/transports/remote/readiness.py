@@ -10,11 +10,12 @@ from exports.states import FailureReason
 from exports.transports.base import AttemptContext
 from exports.transports.remote.contract_overlaps import was_approved_untested
 from exports.transports.remote.reused_names import stat_final_names
-from exports.transports.remote.server import ServerTransport, Session
+from exports.transports.remote.server import ServerTransport
+from exports.transports.remote.session import RemoteSession
 from exports.transports.remote.terms import get_terms, waits_for_collection
 
 
-def hold_if_overlapping(transport: ServerTransport[Session], attempt: AttemptContext) -> bool:
+def hold_if_overlapping[Session: RemoteSession](transport: ServerTransport[Session], attempt: AttemptContext) -> bool:
     """Pause the partner if its contract was approved untested and overlaps another. Return whether it was paused.
 
     Such a contract has not been compared with those of other tenants. It must sign in first, so that a tenant without
@@ -30,7 +31,7 @@ def hold_if_overlapping(transport: ServerTransport[Session], attempt: AttemptCon
     return found is not None
 
 
-def hold_if_name_taken(transport: ServerTransport[Session], attempt: AttemptContext) -> bool:
+def hold_if_name_taken[Session: RemoteSession](transport: ServerTransport[Session], attempt: AttemptContext) -> bool:
     """Hold the export until the partner removes a file of the same name. Return whether there is such a file.
 
     This check runs early to avoid two needless steps: building the file, and fencing earlier attempts.

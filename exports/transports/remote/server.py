@@ -3,7 +3,7 @@
 from abc import abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, closing
-from typing import ClassVar, Generic, Self, TypeVar
+from typing import ClassVar, Self
 from uuid import UUID
 
 from exports.contracts.connection import ConnectionTerms
@@ -15,10 +15,8 @@ from exports.support.credentials import Credential
 from exports.transports.base import AttemptContext, Transport
 from exports.transports.remote.session import RemoteSession
 
-Session = TypeVar("Session", bound=RemoteSession)
 
-
-class ServerTransport(Transport, Generic[Session]):
+class ServerTransport[Session: RemoteSession](Transport):
     """The operations that differ between servers. `RemoteTransport` builds the rest of `Transport` on them."""
 
     credential_class: ClassVar[type[Credential]]

@@ -11,11 +11,12 @@ from exports.models import ExportJob, Hold
 from exports.transports.base import AttemptContext, OverlappingDestination, ScanResult, get_transport_class
 from exports.transports.remote import contract_overlaps, file_checks, polling, scans
 from exports.transports.remote.readiness import hold_if_name_taken, hold_if_overlapping
-from exports.transports.remote.server import ServerTransport, Session
+from exports.transports.remote.server import ServerTransport
+from exports.transports.remote.session import RemoteSession
 from exports.transports.remote.terms import get_terms
 
 
-class RemoteTransport(ServerTransport[Session], ABC):
+class RemoteTransport[Session: RemoteSession](ServerTransport[Session], ABC):
     def is_ready(self, attempt: AttemptContext) -> bool:
         if hold_if_overlapping(self, attempt):
             return False

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from uuid import UUID
 
 from exports.delivery.evidence import Upload
@@ -16,9 +16,7 @@ from exports.transports.s3.channel import Channel
 from exports.transports.s3.credentials import AccessKey, assume_role
 from exports.transports.s3.errors import NoResponseError, NotSentError, RefusedError
 from exports.transports.s3.terms import S3Terms
-
-if TYPE_CHECKING:
-    from exports.transports.s3.sdk import Service
+lazy from exports.transports.s3.sdk import Service  # botocore costs each process 20 MB.
 
 ROLE_RENEWAL_SECONDS: Final = 1_800
 """How long a role's keys are used. They last for an hour, and a delivery may take longer."""
@@ -149,9 +147,7 @@ class Bucket:
         owner = {"ExpectedBucketOwner": self.terms.bucket_owner} if self.terms.bucket_owner else {}
         return self._get_service().call(operation, {"Bucket": self.terms.bucket, **owner, **params}, before_sending)
 
-    def _get_service(self) -> "Service":
-        from exports.transports.s3.sdk import Service  # noqa: PLC0415 - botocore costs each process 20 MB
-
+    def _get_service(self) -> Service:
         terms = self.terms
         with self._lock:
             if self._service is None or time.monotonic() >= self._renew_at:

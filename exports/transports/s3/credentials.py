@@ -2,15 +2,13 @@
 
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from uuid import UUID, uuid4
 
 from exports.conf import get_settings
 from exports.support.credentials import Credential
 from exports.transports.s3.errors import NoResponseError, NotSentError, RefusedError
-
-if TYPE_CHECKING:
-    from exports.transports.s3.sdk import Service
+lazy from exports.transports.s3.sdk import Service  # botocore costs each process 20 MB.
 
 ROLES_DISABLED: Final = "Roles are not enabled. Use an access key, or ask an administrator to set EXPORT_AWS_ROLE_ARN."
 
@@ -21,7 +19,7 @@ class AccessKey(Credential):
     secret_access_key: str = field(default="", repr=False)
 
 
-def assume_role(sts: "Service", role_arn: str, tenant_id: UUID) -> tuple[str, ...]:
+def assume_role(sts: Service, role_arn: str, tenant_id: UUID) -> tuple[str, ...]:
     """Return temporary keys for the partner's role, or raise RequestError.
 
     All tenants share the installation's identity, so only the external ID keeps one from using the role that a partner

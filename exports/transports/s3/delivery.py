@@ -11,7 +11,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
-from typing import BinaryIO, Final, TypeVar
+from typing import BinaryIO, Final
 from uuid import UUID, uuid4
 
 from exports.choices import HoldCause
@@ -62,8 +62,6 @@ CHECK_INTERVAL_SECONDS: Final = 0.5
 MAX_CLEAN_UP_SECONDS: Final = 5.0
 
 _NOT_OBSERVED: Final = StatResult(found=Found.NO_RESPONSE)
-
-T = TypeVar("T")
 
 
 class S3Transfer:
@@ -135,7 +133,7 @@ class S3Transfer:
 
     # Before authorization
 
-    def _try_briefly(self, step: Callable[[], T]) -> T:
+    def _try_briefly[T](self, step: Callable[[], T]) -> T:
         """Run a step, and repeat it for up to MAX_PREPARE_SECONDS while it gets no response."""
         ends_at = time.monotonic() + MAX_PREPARE_SECONDS
         tries = 0
@@ -271,7 +269,7 @@ class S3Transfer:
         except DeliveryAbortedError:
             return _NOT_OBSERVED
 
-    def _retry(self, name: str, step: Callable[[], T]) -> T:
+    def _retry[T](self, name: str, step: Callable[[], T]) -> T:
         """Repeat a step until it succeeds. Raise DeliveryAbortedError at the deadline, or on shutdown."""
         connected_at = time.monotonic()
         tries = 0

@@ -4,6 +4,8 @@ import re
 from functools import cache
 from typing import NamedTuple
 
+lazy from botocore.loaders import create_loader  # Only an installation with buckets needs botocore.
+
 
 class Partition(NamedTuple):
     name: str
@@ -28,8 +30,6 @@ def is_amazon_host(host: str) -> bool:
 
 @cache
 def _load_partitions() -> dict[str, Partition]:
-    from botocore.loaders import create_loader  # noqa: PLC0415 - only an installation with buckets needs botocore
-
     partitions = {}
     for entry in create_loader().load_data("partitions")["partitions"]:
         name, outputs = entry["id"], entry["outputs"]

@@ -4,7 +4,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from typing import Final, TypeVar
+from typing import Final
 
 from django.utils.text import capfirst
 
@@ -33,8 +33,6 @@ SHUTDOWN_TIMEOUT_SECONDS: Final = 5.0
 
 The process manager must wait longer than this before it kills the worker.
 """
-
-T = TypeVar("T")
 
 
 class DeliveryConnection:
@@ -81,7 +79,7 @@ class DeliveryConnection:
         self._deadline = self._connected_at + self._terms.deadline_seconds + GRACE_SECONDS
         self.session.set_deadline(self._deadline - self._connected_at)
 
-    def retry(self, step: Callable[[SftpSession], T]) -> T:
+    def retry[T](self, step: Callable[[SftpSession], T]) -> T:
         """Retry a step until it succeeds, reconnecting if necessary.
 
         Raise DeliveryAbortedError if the delivery's deadline passes or the worker shuts down.

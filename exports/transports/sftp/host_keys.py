@@ -93,5 +93,5 @@ def describe_host_key(key: str) -> str:
     """Return a host key's type and fingerprint. If `key` cannot be parsed, return it unchanged."""
     try:
         return f"{key.split(maxsplit=1)[0]} {fingerprint(decode_host_key(key))}"
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return key

@@ -55,6 +55,7 @@ from tests.support.contracts import make_contract
 from tests.support.factories import ApiTestClientFactory, UserFactory
 from tests.support.roles import RoleClient, role, run_as
 
+DUMMY_MAILER = {"BACKEND": "django.core.mail.backends.dummy.EmailBackend"}
 SIZE_RATIO = 10
 MAX_GROWTH = 2
 MAX_LIST_RATIO = 4
@@ -212,7 +213,7 @@ class Installation:
 
 def run(bench: Bench) -> Iterator[Figure]:
     with (
-        override_settings(ALLOWED_HOSTS=["testserver"], EMAIL_BACKEND="django.core.mail.backends.dummy.EmailBackend"),
+        override_settings(ALLOWED_HOSTS=["testserver"], MAILERS={"default": DUMMY_MAILER}),
         stock_admin.installed(),
         _install(bench, history.MAX_DAYS // SIZE_RATIO) as young,
         _install(bench, history.MAX_DAYS) as old,

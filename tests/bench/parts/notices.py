@@ -7,7 +7,7 @@ from uuid import uuid4
 from django.test import override_settings
 
 from config.dev.demo.receivers import MailServer
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.models import ImportTarget, PrivacyNotice, PrivacyRequest, Tenant
 from exports.privacy import processing
 from tests.bench.bench import Bench
@@ -42,8 +42,7 @@ def run(bench: Bench) -> Iterator[Figure]:
     objectors = list(people)[:: CONTACTS // OBJECTIONS]
     import_rows(tenant, [{"external_id": key} for key in objectors], target=ImportTarget.OBJECTIONS)
 
-    backend = "exports.compat.smtp_timeout.TimeoutEmailBackend"
-    with MailServer() as server, override_settings(EMAIL_BACKEND=backend, **mail_options(server.url)):
+    with MailServer() as server, override_settings(MAILERS={"default": mailer_options(server.url)}):
         seconds = _time_job(tenant)
     PrivacyRequest.objects.filter(tenant=tenant).update(process_at=None)  # Later parts would process them again.
     measure = f"notifying {PARTNERS} partners of {OBJECTIONS:,} objections"

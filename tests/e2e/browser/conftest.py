@@ -1,7 +1,5 @@
 """Fixtures that drive the console with Chromium."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import pytest

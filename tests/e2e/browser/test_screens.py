@@ -60,7 +60,7 @@ class Team:
     tabs: dict[str, BrowserTab]
 
     @classmethod
-    def create(cls, open_tab: OpenTab, tenant: Tenant) -> "Team":
+    def create(cls, open_tab: OpenTab, tenant: Tenant) -> Team:
         users = [UserFactory.create(tenants=[tenant], role=role, username=name) for name, role in ROLES.items()]
         return cls({user.username: open_tab(user) for user in users})
 

@@ -3,8 +3,6 @@
 Each response must agree with the database, the delivered files and all other responses.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import partial
 from pathlib import Path

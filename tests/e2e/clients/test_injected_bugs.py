@@ -1,7 +1,5 @@
 """The consistency checker detects bugs that are deliberately injected into the application."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

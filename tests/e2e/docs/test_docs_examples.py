@@ -1,7 +1,5 @@
 """Run the Python examples in docs/reference/api.md."""
 
-from __future__ import annotations
-
 import sys
 from dataclasses import replace
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Measure throughput and CPU time per component, using one, two and three worker machines."""
 
-from __future__ import annotations
-
 import os
 import signal
 from collections import Counter

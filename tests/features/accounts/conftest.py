@@ -7,7 +7,7 @@ import pytest
 from django.contrib.auth.models import User
 
 from config.dev.demo.receivers import MailServer
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.models import Tenant
 from tests.support.factories import UserFactory
 
@@ -24,9 +24,7 @@ def administrator(tenant: Tenant) -> User:
 
 @pytest.fixture
 def mail_server(settings: Any) -> Iterator[MailServer]:
-    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     settings.HAS_MAIL_SERVER = True
     with MailServer() as server:
-        for name, value in mail_options(server.url).items():
-            setattr(settings, name, value)
+        settings.MAILERS = {"default": mailer_options(server.url)}
         yield server

@@ -70,7 +70,7 @@ def test_password_reset_does_not_reveal_whether_an_account_exists(
 @pytest.mark.usefixtures("mail_server")
 def test_password_reset_responds_before_the_mail_server_does(administrator: User, settings: Any) -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent_server:
-        settings.EMAIL_PORT = silent_server.getsockname()[1]
+        settings.MAILERS["default"]["OPTIONS"]["port"] = silent_server.getsockname()[1]
         silent_server.settimeout(20)
 
         assert RoleClient().post(RESET, {"email": administrator.email}).status_code == 302
@@ -95,7 +95,7 @@ def test_refused_reset_link_is_not_logged(
 
     wait_until(lambda: bool(list_refusals()))
     (refusal,) = list_refusals()
-    assert re.fullmatch(r"554 5\.7\.1 Blocked: https://spam\.example/admin/account/link/reset/\w+/…/", refusal)
+    assert re.fullmatch(r"554 5\.7\.1 Blocked: https://spam\.example/admin/account/link/reset/\w+/…=", refusal)
     assert "/link/reset/" not in caplog.text
 
 

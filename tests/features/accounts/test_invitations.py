@@ -60,13 +60,21 @@ def test_emailed_invitation_creates_exactly_one_account(
 
 @pytest.mark.usefixtures("mail_server")
 def test_invitation_link_can_be_copied_when_mail_fails(administrator: User, tenant: Tenant, settings: Any) -> None:
-    settings.EMAIL_PORT = 1
+    settings.MAILERS["default"]["OPTIONS"]["port"] = 1
 
     page = invite(administrator, tenant, send_email="on")
 
     assert "The email could not be sent" in text_of(page)
     assert "Connection refused" in text_of(page)
     assert accept(page.context["link"]).status_code == 302
+
+
+@pytest.mark.parametrize("address", ["y\N{LATIN SMALL LETTER DOTLESS I}lmaz@example.com", "=?utf-8?q?x?=@example.com"])
+def test_address_that_smtp_cannot_carry_is_named(administrator, tenant, mail_server, address):
+    page = invite(administrator, tenant, email=address, send_email="on")
+
+    assert f"The address {address} has a character that email does not allow." in text_of(page)
+    assert mail_server.mails == []
 
 
 @pytest.mark.parametrize(
@@ -121,7 +129,7 @@ def test_mail_server_is_greeted_with_the_public_host(
         (
             "vera@example.com",
             "spam.example",
-            "554 5.7.1 Blocked: https://spam.example/admin/account/link/invitation/…/",
+            "554 5.7.1 Blocked: https://spam.example/admin/account/link/invitation/…=",  # The line breaks at "=".
         ),
     ],
 )

@@ -1,7 +1,5 @@
 """Error responses for invalid input, failed authentication and database failures."""
 
-from __future__ import annotations
-
 import json
 import uuid
 from dataclasses import replace

@@ -9,7 +9,7 @@ from django.contrib.auth.models import Group
 from django.core import mail
 
 from config.dev.demo.receivers import MailServer, WebhookReceiver
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.feed_kinds import FeedKind
 from exports.models import Channel, FeedEvent
 from exports.notifications.subscribe import issue_secret
@@ -129,13 +129,11 @@ def require_password(mechanism, password):
     [(b"PLAIN", "Grüße", 1), (b"LOGIN", "Grüße", 1), (b"PLAIN", "Küsse", 0), (b"XOAUTH2", "Grüße", 0)],
 )
 def test_mail_password_may_have_an_umlaut(tenant, settings, mechanism, expected, count):
-    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     settings.HAS_MAIL_SERVER = True
     form = {"email": "vera@example.com", "roles": [Group.objects.get(name="Export viewers").id], "send_email": "on"}
 
     with MailServer(require_password(mechanism, expected)) as server:
-        for name, value in mail_options(server.url.replace("://", "://exports:Gr%C3%BC%C3%9Fe@")).items():
-            setattr(settings, name, value)
+        settings.MAILERS = {"default": mailer_options(server.url.replace("://", "://exports:Gr%C3%BC%C3%9Fe@"))}
         administrator = sign_in_as("Export administrators", tenant)
         response = administrator.post("/admin/team/invite/", form | {"tenants": [tenant.id]}, follow=True)
 

@@ -7,7 +7,7 @@ from django.db import DatabaseError, IntegrityError
 
 from config.dev.demo.receivers import MailServer
 from config.dev.partner import PartnerAccount
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.actions import archive_destination, run_schedules
 from exports.actions.change_contract import ApprovalResult, store_credential
 from exports.actions.request_cancellation import request_cancellation
@@ -54,8 +54,6 @@ from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-SMTP = "django.core.mail.backends.smtp.EmailBackend"
-
 
 def get_url(destination: Destination, page: str) -> str:
     return f"/admin/exports/destination/{destination.id}/{page}/"
@@ -71,8 +69,8 @@ def archive(destination: Destination) -> Any:
 @pytest.fixture
 def mail_server(settings: Any) -> Any:
     with MailServer() as server:
-        for name, value in (mail_options(server.url) | {"HAS_MAIL_SERVER": True, "EMAIL_BACKEND": SMTP}).items():
-            setattr(settings, name, value)
+        settings.MAILERS = {"default": mailer_options(server.url)}
+        settings.HAS_MAIL_SERVER = True
         yield server
 
 
@@ -230,7 +228,7 @@ def test_deletion_request_that_cannot_be_emailed_says_why(
     recipient = RecipientFactory.create(account=partner)
     deliver(recipient, local_worker)
     url = archive(recipient.destination)["Location"]
-    settings.EMAIL_PORT = 1
+    settings.MAILERS["default"]["OPTIONS"]["port"] = 1
 
     page = text_of(submit_form(sign_in_with_all_roles(recipient.tenant), url, to="dpo@example.com"))
 

@@ -1,7 +1,5 @@
 """Role and tenant checks for the partner and API client pages."""
 
-from __future__ import annotations
-
 import uuid
 from typing import TYPE_CHECKING, Any
 

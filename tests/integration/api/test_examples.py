@@ -1,7 +1,5 @@
 """The examples in the OpenAPI document and the integration guide work unchanged."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Unknown API paths return a JSON 404 without querying the database."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import pytest

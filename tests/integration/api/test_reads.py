@@ -1,7 +1,5 @@
 """Tests for reading, listing and filtering exports and their history through the API."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Callable
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Fuzzes the running API with Schemathesis, and validates each response against the served OpenAPI document."""
 
-from __future__ import annotations
-
 import json
 import re
 from itertools import product

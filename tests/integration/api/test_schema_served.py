@@ -1,7 +1,5 @@
 """The OpenAPI document is public and valid."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import pytest

@@ -18,7 +18,7 @@ from config.cache import SharedCache
 from config.dev.demo.receivers import MailServer
 from config.dev.stack import Stack
 from config.env import read_environment
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.background.broker import is_broker_ready
 from exports.support.program import BASE_DIR
 from tests.support.installation import manage, run_python
@@ -31,20 +31,6 @@ def _empty_environment() -> Iterator[None]:
         yield
 
 
-@pytest.fixture
-def _strict_certificates(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Give every version of Python the default of 3.13 and later."""
-    create_context = ssl.create_default_context
-
-    def create_strict_context() -> ssl.SSLContext:
-        context = create_context()
-        context.verify_flags |= ssl.VERIFY_X509_STRICT
-        return context
-
-    monkeypatch.setattr(ssl, "create_default_context", create_strict_context)
-
-
-@pytest.mark.usefixtures("_strict_certificates")
 @pytest.mark.parametrize("case", ["trusted", "unknown issuer", "another authority", "wrong host name"])
 def test_redis_password_is_sent_only_to_verified_server(stack: Stack, tmp_path: Path, settings: Any, case: str) -> None:
     authority, certificate = make_private_certificates(tmp_path)
@@ -67,10 +53,8 @@ def test_redis_password_is_sent_only_to_verified_server(stack: Stack, tmp_path: 
 @pytest.mark.parametrize("scheme", ["smtps", "smtp+ssl"])
 def test_sending_mail_over_tls_requires_a_trusted_certificate(tmp_path: Path, settings: Any, scheme: str) -> None:
     certificate = make_certificate(tmp_path)
-    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     with MailServer() as server, terminate_tls(certificate, urlsplit(server.url).port or 0) as (port, received):
-        for name, value in mail_options(f"{scheme}://127.0.0.1:{port}").items():
-            setattr(settings, name, value)
+        settings.MAILERS = {"default": mailer_options(f"{scheme}://127.0.0.1:{port}")}
         with pytest.raises(ssl.SSLCertVerificationError):
             send_mail("Subject", "Body", None, ["olga@example.org"])
         assert not received

@@ -115,45 +115,51 @@ def test_make_overwrites_packages_only_after_an_interruption(tmp_path: Path, end
     assert not (tmp_path / ".venv/.installing").exists()
 
 
+def write_fake_python(path: Path, minor: int) -> None:
+    """Write a command that reports this version of Python, and installs nothing."""
+    path.write_text(f"""#!/bin/sh
+        case "$1" in
+            -c) "{sys.executable}" -c "import sys, venv, ensurepip; sys.version_info = (3, {minor}, 1); $2" ;;
+            -m) mkdir -p .venv/bin && cp "$0" .venv/bin/python ;;
+            --version) echo "Python 3.{minor}" ;;
+        esac""")
+    path.chmod(0o755)
+
+
 def install_with(directory: Path, minor_versions: dict[str, int]) -> subprocess.CompletedProcess[str]:
-    """Run install.sh with only these commands for Python on PATH. Each reports its version, and installs nothing."""
+    """Run install.sh with only these commands for Python on PATH."""
     shutil.copytree(BASE_DIR / "requirements", directory / "requirements")
     programs = directory / "bin"
     programs.mkdir()
     for name in ("sh", "dirname", "mkdir", "cp", "rm"):
         (programs / name).symlink_to(str(shutil.which(name)))
     for name, minor in minor_versions.items():
-        (programs / name).write_text(f"""#!/bin/sh
-            case "$1" in
-                -c) "{sys.executable}" -c "import sys, venv, ensurepip; sys.version_info = (3, {minor}, 1); $2" ;;
-                -m) mkdir -p .venv/bin && cp "$0" .venv/bin/python ;;
-                --version) echo "Python 3.{minor}" ;;
-            esac""")
-        (programs / name).chmod(0o755)
+        write_fake_python(programs / name, minor)
 
     command = [programs / "sh", directory / "requirements/install.sh"]
     return subprocess.run(command, env={"PATH": str(programs)}, capture_output=True, text=True, check=False, timeout=60)
 
 
-@pytest.mark.parametrize(
-    ("minor_versions", "chosen"),
-    [
-        ({"python3.15": 15}, "3.15"),
-        ({"python3": 15}, "3.15"),
-        ({"python3": 15, "python3.15": 15, "python3.11": 11}, "3.11"),
-    ],
-)
-def test_python_3_15_is_the_last_choice(tmp_path: Path, minor_versions: dict[str, int], chosen: str) -> None:
+@pytest.mark.parametrize("minor_versions", [{"python3.15": 15}, {"python3": 15}, {"python3": 11, "python3.15": 15}])
+def test_python_3_15_is_found_under_either_name(tmp_path: Path, minor_versions: dict[str, int]) -> None:
     result = install_with(tmp_path, minor_versions)
 
     assert result.returncode == 0
-    assert f"creating .venv with Python {chosen}" in result.stdout
+    assert "creating .venv with Python 3.15" in result.stdout
 
 
-@pytest.mark.parametrize("minor", [10, 16])
-def test_unsupported_python_is_refused_with_a_way_to_get_another(tmp_path: Path, minor: int) -> None:
-    result = install_with(tmp_path, {"python3": minor})
+@pytest.mark.parametrize(("available", "status", "version"), [(15, 0, "3.15"), (14, 1, "3.14")])
+def test_environment_of_an_older_python_is_replaced_if_a_newer_one_exists(tmp_path, available, status, version):
+    (tmp_path / ".venv/bin").mkdir(parents=True)
+    write_fake_python(tmp_path / ".venv/bin/python", 14)
+
+    assert install_with(tmp_path, {"python3": available}).returncode == status
+    assert version in subprocess.check_output([tmp_path / ".venv/bin/python", "--version"], text=True, timeout=60)
+
+
+def test_older_python_is_refused_with_a_way_to_get_another(tmp_path: Path) -> None:
+    result = install_with(tmp_path, {"python3": 14})
 
     assert result.returncode == 1
-    assert "uv python install 3.14" in result.stderr
+    assert "uv python install 3.15" in result.stderr
     assert not (tmp_path / ".venv").exists()

@@ -65,7 +65,6 @@ def test_zip_file_can_be_read_as_a_stream(tmp_path: Path) -> None:
 
 def test_build_error_recommends_gzip_if_a_zip_file_is_too_large(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(zipfile, "ZIP64_LIMIT", len(CONTENT) - 1)
-    monkeypatch.setattr("exports.files.packing.MAX_ZIP_BYTES", len(CONTENT) - 1)
     with pytest.raises(ExportBuildError, match="Choose gzip"):
         make_file(compression="zip")
 

@@ -36,7 +36,7 @@ NOT_ON_THE_PAGE = [
 def is_changed(describe: Callable[[], str], expected: str) -> bool:
     try:
         return describe() != expected
-    except (AssertionError, AttributeError, IndexError, KeyError, TypeError, UnboundLocalError, ValueError):
+    except AssertionError, AttributeError, IndexError, KeyError, TypeError, UnboundLocalError, ValueError:
         return True
 
 

@@ -2,8 +2,6 @@
 
 # ruff: noqa: S311 - crash times need no cryptographic randomness
 
-from __future__ import annotations
-
 import math
 import random
 import re
@@ -18,7 +16,7 @@ from django.db import connections
 from django.db.models import F, Q
 
 from config.dev.demo.receivers import MailServer, WebhookReceiver, _WebhookHandler
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.feed_kinds import FeedKind
 from exports.models import ExportJob, FeedEvent, RefusedEvent, Subscription
 from exports.notifications.subscribe import issue_secret
@@ -138,7 +136,7 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
         SubscriptionFactory.create(tenant=recipient.tenant, by_email=True, kinds=TERMINAL_KINDS, interval_seconds=0)
         ids = [uuid.uuid4() for _ in range(count)]
         deployment = Deployment(
-            {run_web: (ids, destination_ids), run_worker: (), run_sender: (mail_options(mails.url),)}, 3 + count // 50
+            {run_web: (ids, destination_ids), run_worker: (), run_sender: (mailer_options(mails.url),)}, 3 + count // 50
         )
         deadline = time.monotonic() + 60 + count / 2
         try:

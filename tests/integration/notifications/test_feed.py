@@ -3,8 +3,6 @@
 Each event must appear exactly once. A client that pages through the feed with a cursor must not miss any.
 """
 
-from __future__ import annotations
-
 from contextlib import closing
 from typing import TYPE_CHECKING, Any
 

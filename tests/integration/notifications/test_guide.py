@@ -1,7 +1,5 @@
 """Tests that the integration guide's examples for webhooks and the event feed work without changes."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Callable

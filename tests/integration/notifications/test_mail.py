@@ -1,7 +1,5 @@
 """Email notifications, sent to a real SMTP server."""
 
-from __future__ import annotations
-
 import re
 import socketserver
 import threading
@@ -19,7 +17,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
 from exports.imports.lifecycle import start_sync
@@ -64,12 +62,10 @@ CONSOLE = "https://exports.example.org"
 @pytest.fixture
 def use_server(settings: Any) -> Callable[[str], None]:
     """Return a function that configures the SMTP server from a MAIL_URL value."""
-    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     settings.EXPORTS = replace(settings.EXPORTS, public_url=CONSOLE)
 
     def use(url: str) -> None:
-        for name, value in mail_options(url).items():
-            setattr(settings, name, value)
+        settings.MAILERS = {"default": mailer_options(url)}
 
     return use
 
@@ -185,7 +181,7 @@ def stall_at(server: Any, step: str, stall: Callable[[], object]) -> None:
 def test_server_that_scans_a_message_gets_it_once(
     server: MailServer, destination: Destination, settings: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    settings.EMAIL_TIMEOUT = 1
+    settings.MAILERS["default"]["OPTIONS"]["timeout"] = 1
     monkeypatch.setattr("exports.support.smtp.TIMEOUT_SECONDS", 1)
     stall_at(server, "message", lambda: time.sleep(1.2))
     subscription = SubscriptionFactory.create(tenant=destination.tenant, by_email=True)
@@ -211,7 +207,7 @@ def test_silence_ends_at_the_timeout_of_its_step(
     if step == "message":
         monkeypatch.setattr("exports.support.smtp.ANSWER_TIMEOUT_SECONDS", 0.2)
     else:
-        settings.EMAIL_TIMEOUT = 1
+        settings.MAILERS["default"]["OPTIONS"]["timeout"] = 1
     has_given_up = threading.Event()
     was_silent_until_then: Queue[bool] = Queue()
     stall_at(server, step, lambda: was_silent_until_then.put(has_given_up.wait(8)))
@@ -268,7 +264,8 @@ def test_unsubscribe_link_requires_post(
     cancel(ExportFactory.create(destination=destination))
     send_all()
     (mail,) = server.mails
-    (path,) = re.findall(rf"<{CONSOLE}(.*)>", mail["List-Unsubscribe"])
+    # As it was sent, because mail programs do not decode this header.
+    (path,) = re.findall(rf"<{CONSOLE}(.*)>", dict(mail.raw_items())["List-Unsubscribe"])
     assert f"{CONSOLE}{path}" in mail.get_content()
     assert mail["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
 

@@ -1,7 +1,5 @@
 """Tests for the console pages for email and webhook subscriptions."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from http.server import BaseHTTPRequestHandler
 from typing import TYPE_CHECKING, Any

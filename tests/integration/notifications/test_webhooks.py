@@ -1,7 +1,5 @@
 """Webhook signatures, ordering, retries and timeouts, tested against real HTTP servers."""
 
-from __future__ import annotations
-
 import json
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """Tests that disclosure records match the files that the partner received (invariant I14)."""
 
-from __future__ import annotations
-
 import csv
 import io
 import random

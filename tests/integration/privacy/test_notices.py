@@ -18,7 +18,7 @@ from pysequoia import Tsk, decrypt
 from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from config.service_urls import mail_options
+from config.service_urls import mailer_options
 from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.contacts.store import save_contacts
 from exports.models import PrivacyNotice
@@ -97,10 +97,8 @@ def test_privacy_notice_email_is_encrypted_only_if_a_pgp_key_exists(
     )
     deliver(recipient, local_worker)
     erase(recipient.tenant, external_id=ID)
-    settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     with MailServer() as server:
-        for name, value in mail_options(server.url).items():
-            setattr(settings, name, value)
+        settings.MAILERS = {"default": mailer_options(server.url)}
         process_requests()
         (mail,) = server.mails
     assert mail["To"] == "dpo@example.com"

@@ -3,8 +3,6 @@
 They also cover race conditions and lost database responses.
 """
 
-from __future__ import annotations
-
 import re
 import uuid
 from dataclasses import replace

@@ -4,8 +4,6 @@ The lock guarantees that the outcome of each cancellation request is determined 
 once (invariant I9).
 """
 
-from __future__ import annotations
-
 import logging
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

@@ -3,8 +3,6 @@
 `request_cancellation()` must not return an outcome unless it can read that outcome from the database.
 """
 
-from __future__ import annotations
-
 import psycopg
 import pytest
 from django.db import ProgrammingError, connections

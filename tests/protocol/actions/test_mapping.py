@@ -3,8 +3,6 @@
 The statements must return columns in the same order as the model's fields.
 """
 
-from __future__ import annotations
-
 import re
 
 import pytest

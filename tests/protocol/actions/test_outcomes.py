@@ -1,7 +1,5 @@
 """Tests for cancelling an export in each status: what happens, and which outcome is recorded (invariant I9)."""
 
-from __future__ import annotations
-
 import logging
 import uuid
 from typing import TYPE_CHECKING

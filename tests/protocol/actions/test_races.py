@@ -1,7 +1,5 @@
 """Tests for canceling an export just as a worker claims it or authorizes its delivery."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the `exports/{id}/cancellation-requests/` endpoint."""
 
-from __future__ import annotations
-
 import uuid
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

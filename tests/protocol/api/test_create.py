@@ -1,7 +1,5 @@
 """Idempotent creation of exports with `POST exports/`."""
 
-from __future__ import annotations
-
 import logging
 import re
 import uuid

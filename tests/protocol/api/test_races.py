@@ -1,7 +1,5 @@
 """Tests for creating an export when requests are concurrent or a response from the database is lost."""
 
-from __future__ import annotations
-
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 from threading import Barrier

@@ -3,8 +3,6 @@
 The caller's API token must have been issued by an approver in the export's tenant.
 """
 
-from __future__ import annotations
-
 import uuid
 from typing import TYPE_CHECKING, Any
 

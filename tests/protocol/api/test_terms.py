@@ -1,7 +1,5 @@
 """Tests for changing the destination of a queued export through the endpoint `exports/{id}/terms/`."""
 
-from __future__ import annotations
-
 import uuid
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Tests for the triggers and constraints that check a newly inserted export (invariant I10)."""
 
-from __future__ import annotations
-
 import uuid
 from typing import TYPE_CHECKING, Any
 

@@ -3,8 +3,6 @@
 The application's database roles cannot bypass the grants and triggers, even with arbitrary SQL.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import pytest

@@ -3,8 +3,6 @@
 The event must be recorded in the same transaction. These tests use real commits.
 """
 
-from __future__ import annotations
-
 import uuid
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Tests for recovering an export after its worker process is frozen or killed during an attempt."""
 
-from __future__ import annotations
-
 import signal
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING

@@ -4,8 +4,6 @@ To make an export take a long time, a test stops it at a failpoint. To simulate 
 renewals of its lease.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 import uuid

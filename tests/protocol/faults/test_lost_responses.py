@@ -3,8 +3,6 @@
 Each test runs a complete export attempt against a real SFTP server.
 """
 
-from __future__ import annotations
-
 import json
 import uuid
 from functools import partial

@@ -4,8 +4,6 @@ If the replacement's delivery is not yet authorized, the replacement fails with 
 nothing. If its delivery is already authorized, the replacement continues.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import pytest

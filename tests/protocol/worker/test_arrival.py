@@ -1,7 +1,5 @@
 """Tests that the delivered file matches the stored contacts byte for byte."""
 
-from __future__ import annotations
-
 import csv
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """Tests for graceful shutdown at each stage of an attempt, and for a worker whose spool directory is full."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 from unittest.mock import create_autospec

@@ -3,8 +3,6 @@
 In these tests, the server stops responding before the delivery is authorized.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """Tests for how the worker handles a wake-up message, and when it acknowledges the message."""
 
-from __future__ import annotations
-
 import time
 import uuid
 from dataclasses import replace

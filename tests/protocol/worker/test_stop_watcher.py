@@ -1,7 +1,5 @@
 """Tests for the stop watcher, a background thread that detects stop requests for running exports."""
 
-from __future__ import annotations
-
 import threading
 import uuid
 from typing import TYPE_CHECKING

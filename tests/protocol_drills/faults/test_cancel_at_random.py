@@ -1,7 +1,5 @@
 """Cancel many exports at random moments, and compare each reported outcome with the export's final status."""
 
-from __future__ import annotations
-
 import random
 import threading
 import uuid

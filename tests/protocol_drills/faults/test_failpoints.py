@@ -1,7 +1,5 @@
 """Tests that the invariants survive an exception, a lost connection or SIGKILL at a failpoint."""
 
-from __future__ import annotations
-
 import os
 import signal
 import time

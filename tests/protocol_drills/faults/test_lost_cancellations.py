@@ -4,8 +4,6 @@ The caller must get either the saved outcome or an "outcome unknown" result. The
 get an outcome that was not saved (invariants I6, I9).
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import pytest

@@ -4,8 +4,6 @@ Each database write is tested with each kind of failure. The worker must always 
 the write was applied, was not applied, or has an unknown result.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import pytest

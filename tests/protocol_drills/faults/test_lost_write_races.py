@@ -4,8 +4,6 @@ The worker must then reread the export's status and check which attempt owns the
 could mistake another attempt's progress for its own (invariants I3, I6).
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 That export must fail after its last allowed attempt, and other exports must still be delivered.
 """
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

@@ -3,8 +3,6 @@
 An existing file is never modified (invariant I8).
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Tests that restart PostgreSQL during and between a worker's database writes."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import pytest

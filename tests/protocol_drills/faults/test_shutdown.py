@@ -1,7 +1,5 @@
 """Tests for graceful shutdown of real worker processes on SIGTERM."""
 
-from __future__ import annotations
-
 import signal
 import time
 from contextlib import ExitStack

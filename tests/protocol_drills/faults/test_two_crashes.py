@@ -4,8 +4,6 @@ The first crash interrupts an export attempt. The second interrupts a recovery r
 next attempt. Every pair of crash locations (failpoints) is tested.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from itertools import product
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Tests of the fault-injecting PostgreSQL proxy itself."""
 
-from __future__ import annotations
-
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 

@@ -5,8 +5,6 @@ must therefore terminate that session before rereading the export's row. As a ne
 test leaves the session alive and shows that the write commits late.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 

@@ -3,8 +3,6 @@
 If one lease cannot be renewed, the thread must still renew the others.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from typing import TYPE_CHECKING

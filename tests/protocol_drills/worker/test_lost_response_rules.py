@@ -3,8 +3,6 @@
 Depending on the error, the worker either retries the write or checks whether it succeeded.
 """
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Credentials can be re-encrypted with a new key while exports are running."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import replace
 from functools import partial

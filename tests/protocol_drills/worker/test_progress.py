@@ -1,7 +1,5 @@
 """Tests for progress reporting during builds and uploads."""
 
-from __future__ import annotations
-
 import re
 import time
 import uuid

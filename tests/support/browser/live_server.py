@@ -1,7 +1,5 @@
 """A live server for browser tests. It runs in a thread and uses the database role of the web process."""
 
-from __future__ import annotations
-
 import threading
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any

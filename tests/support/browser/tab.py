@@ -1,7 +1,5 @@
 """A browser tab that records script errors, CSP violations and accessibility violations."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache

@@ -5,8 +5,6 @@ for a valid sequence of states that fits all the responses, in order. The last s
 export's state in the database.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field

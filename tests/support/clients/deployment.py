@@ -3,8 +3,6 @@
 It kills and suspends processes, resets connections, simulates the loss of the broker, and makes clocks jump.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import signal

@@ -1,7 +1,5 @@
 """HTTP clients for the REST API and the console. The clients record every response."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,7 +1,5 @@
 """Generate a random sequence of client operations and faults from a seed, and run it."""
 
-from __future__ import annotations
-
 import hashlib
 import random
 import uuid

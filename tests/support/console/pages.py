@@ -1,7 +1,5 @@
 """Helpers that read console pages and submit their forms without JavaScript."""
 
-from __future__ import annotations
-
 import re
 from html import escape, unescape
 from html.parser import HTMLParser

@@ -1,7 +1,5 @@
 """Helpers that capture queries and detect full scans in their plans, even on small tables."""
 
-from __future__ import annotations
-
 import json
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Those tests need export states that the factories cannot create.
 """
 
-from __future__ import annotations
-
 import uuid
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Temporary databases for tests that cannot use the shared test database."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import subprocess

@@ -1,7 +1,5 @@
 """Extra database connections and background threads for concurrency tests."""
 
-from __future__ import annotations
-
 import threading
 import time
 from contextlib import contextmanager

@@ -5,15 +5,12 @@ It has only the guards that a delivery relies on. `tests/protocol/database/` che
 
 from collections.abc import Callable
 from types import SimpleNamespace
-from typing import TypeVar
 
 from django.db import OperationalError
 
 from exports.delivery.evidence import AboutToPublish, Evidence, decode
 from exports.states import PublishingResult, Status, WriteResult
 from tests.support.fault_sequences.script import Clock, Fault, Script
-
-T = TypeVar("T")
 
 RETRY_SECONDS = 8
 """How long the worker retries a write."""
@@ -79,7 +76,7 @@ class Database:
         while self._delayed:
             self._delayed.pop(0)()
 
-    def _write(self, name: str, commit: Callable[[], T]) -> T:
+    def _write[T](self, name: str, commit: Callable[[], T]) -> T:
         fault = self._begin(name, list(_WRITE_FAULTS))
         self._can_end_session = fault is not Fault.DELAYED
         if fault is None:

@@ -3,8 +3,6 @@
 Each case gives the expected results of two faults: a lost query and a lost response.
 """
 
-from __future__ import annotations
-
 import time
 import uuid
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Children are forked from a server process that has already loaded Django, so they start within milliseconds.
 """
 
-from __future__ import annotations
-
 import gc
 import multiprocessing
 import os

@@ -1,7 +1,5 @@
 """Simulate how the system recovers from a crash, then check the invariants."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from django.conf import settings

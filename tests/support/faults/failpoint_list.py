@@ -1,7 +1,5 @@
 """Find all failpoints by parsing the source code, so that a new failpoint cannot go untested."""
 
-from __future__ import annotations
-
 import ast
 from functools import cache
 from pathlib import Path

@@ -4,8 +4,6 @@ Each connection uses one thread per direction. A `TrafficHandler` subclass can p
 trigger a fault at a precise moment.
 """
 
-from __future__ import annotations
-
 import socket
 import struct
 import threading

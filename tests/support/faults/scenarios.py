@@ -3,8 +3,6 @@
 A failpoint is a named location in the code at which a test can pause or kill a process.
 """
 
-from __future__ import annotations
-
 import os
 import uuid
 from dataclasses import dataclass, replace

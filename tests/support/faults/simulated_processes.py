@@ -1,7 +1,5 @@
 """Simplified web, worker and notification processes for crash tests."""
 
-from __future__ import annotations
-
 import time
 import uuid
 from datetime import timedelta
@@ -58,11 +56,10 @@ def run_worker() -> None:
         time.sleep(0.05)
 
 
-def run_sender(mail: Mapping[str, Any]) -> None:
+def run_sender(mailer: Mapping[str, Any]) -> None:
     """Send notifications until the process is killed."""
     sending.LEASE = timedelta(seconds=0.5)  # lets the next process take over quickly after a crash
-    for name, value in mail.items():
-        setattr(settings, name, value)
+    settings.MAILERS = {"default": mailer}
     while True:
         run_as("worker", sending.run)
         time.sleep(0.05)

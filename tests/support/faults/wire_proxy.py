@@ -6,8 +6,6 @@ To simulate a lost response, the proxy waits for the server's ReadyForQuery mess
 the response. In autocommit mode, the statement has already committed by then.
 """
 
-from __future__ import annotations
-
 import re
 import struct
 import threading

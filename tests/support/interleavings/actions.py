@@ -128,7 +128,7 @@ class StatementCall:
 
 
 Rows = list[tuple[str | None, ...]]
-Program = Generator[StatementCall, "Result", None]
+Program = Generator[StatementCall, "Result"]
 ProgramFactory = Callable[["Call"], Program]
 
 

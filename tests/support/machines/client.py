@@ -1,7 +1,5 @@
 """Create exports through several web processes, and verify the results."""
 
-from __future__ import annotations
-
 import json
 import time
 import uuid

@@ -3,8 +3,6 @@
 It runs three workers, two Celery beat schedulers, two dispatchers and two web processes.
 """
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Each machine has its own IP address, can have a skewed clock, and can be partitioned from the network.
 """
 
-from __future__ import annotations
-
 import os
 import secrets
 import subprocess

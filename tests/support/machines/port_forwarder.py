@@ -5,8 +5,6 @@ Usage: python -m tests.support.machines.port_forwarder HOST PORT [PORT ...]
 HOST is the address of the network bridge that connects the machines.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Awaitable, Callable

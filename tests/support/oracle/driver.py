@@ -145,7 +145,7 @@ class Servers:
     worker: LocalWorker
     accounts: tuple[PartnerAccount, ...]
 
-    def make_driver(self, *, is_customized: bool) -> "Driver":
+    def make_driver(self, *, is_customized: bool) -> Driver:
         return Driver(self, is_customized=is_customized)
 
     def reset(self) -> None:

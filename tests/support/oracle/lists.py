@@ -53,7 +53,7 @@ class List:
         """Return whether the record fails "is not on list", for which a doubt is enough."""
         return self.includes(record) or _cannot_be_checked(record, self.kind) or record.id in self.lookalikes
 
-    def with_left_out(self, records: Collection[Record], passing: Collection[str]) -> "List":
+    def with_left_out(self, records: Collection[Record], passing: Collection[str]) -> List:
         """Check that a postal list leaves out the near records and no strangers, and note which it does."""
         lookalikes = set()
         for record in records:

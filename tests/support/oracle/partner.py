@@ -32,7 +32,7 @@ class Copy:
 
     record: Record
     row: Row
-    export: "Export" = field(repr=False)
+    export: Export = field(repr=False)
     is_deleted: bool = False
     is_deleted_by_key: bool = False
 
@@ -298,7 +298,9 @@ class Partner:
             assert received, f"I11: a notice reveals {cells} to an account that never had it"
             own = [each for each in received if each.record.person in requesters]
             assert own, f"I16: a notice names {received}, who made no request"
-            assert any(map(_is_personal, own, [cells] * len(own))), f"I16: a notice has only placeholders: {cells}"
+            assert any(map(_is_personal, own, [cells] * len(own), strict=True)), (
+                f"I16: a notice has only placeholders: {cells}"
+            )
             for copy in copies:
                 copy.is_deleted = True
                 copy.is_deleted_by_key |= copy.export.terms.key.header in cells

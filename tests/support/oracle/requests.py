@@ -41,7 +41,7 @@ class Request:
     reopened: set[tuple[str, Name | None]] = field(default_factory=set)
     is_escalated: bool = False
 
-    def escalate(self) -> "Request":
+    def escalate(self) -> Request:
         """Return an erasure that promises all that this objection does. Every match must be confirmed again."""
         self.is_escalated = True
         sets: dict[str, Any] = {name: set(value) for name, value in vars(self).items() if isinstance(value, set)}

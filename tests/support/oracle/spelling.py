@@ -25,15 +25,15 @@ class Name:
     given: str
     family: str
     title: str = ""
-    original: "Name | None" = field(default=None, compare=False, repr=False)
-    misreading: "Name | None" = field(default=None, compare=False, repr=False)
+    original: Name | None = field(default=None, compare=False, repr=False)
+    misreading: Name | None = field(default=None, compare=False, repr=False)
 
     @property
-    def meant(self) -> "Name":
+    def meant(self) -> Name:
         return self.original or self
 
     @property
-    def as_read(self) -> "Name":
+    def as_read(self) -> Name:
         return self.misreading or self
 
 
@@ -43,17 +43,17 @@ class Address:
     street: str
     postal_code: str
     unit: str = ""
-    original: "Address | None" = field(default=None, compare=False, repr=False)
+    original: Address | None = field(default=None, compare=False, repr=False)
 
     @property
-    def meant(self) -> "Address":
+    def meant(self) -> Address:
         return self.original or self
 
     @property
     def building(self) -> tuple[str, str, str]:
         return self.number, self.street, self.postal_code
 
-    def may_be(self, other: "Address") -> bool:
+    def may_be(self, other: Address) -> bool:
         """Return whether both are in one building, and do not name different flats."""
         return self.building == other.building and (self.unit == other.unit or not (self.unit and other.unit))
 

@@ -85,7 +85,7 @@ class Condition(NamedTuple):
     include_empty: bool
 
     @classmethod
-    def of_list(cls, kind: str, name: str = "not_on_list") -> "Condition":
+    def of_list(cls, kind: str, name: str = "not_on_list") -> Condition:
         return cls(f":{kind}", name, (Cell(kind),), include_empty=False)
 
     @property
@@ -179,7 +179,7 @@ class Column(NamedTuple):
     def fields(self) -> tuple[str, ...]:
         return self.field, *self.joined_with
 
-    def write(self, record: Record, terms: "Terms") -> str:
+    def write(self, record: Record, terms: Terms) -> str:
         """Return the cell's text before it is cut."""
         cell = record.get(self.field)
         if self.line:

@@ -4,8 +4,6 @@ The embedded SFTP server and the fault-injecting SFTP servers log their file ope
 those logs at the end of the run. For third-party servers, the tests watch the files with inotify instead.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

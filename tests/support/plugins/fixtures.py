@@ -1,7 +1,5 @@
 """Fixtures that are available to every test. A test needs servers only if it requests a fixture that uses them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from copy import deepcopy
 from dataclasses import replace

@@ -142,5 +142,5 @@ def reset_session(connection: BaseDatabaseWrapper) -> None:
         _reusable[connection.alias].execute(_DISCARD)
         connection.init_connection_state()
         connection_created.send(sender=type(connection), connection=connection)
-    except (Error, psycopg.Error):
+    except Error, psycopg.Error:
         connection.close()

@@ -3,8 +3,6 @@
 Under pytest-xdist, each worker sends its counters to the controller, which adds them up.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

@@ -43,7 +43,7 @@ class PrivateCertificates(NamedTuple):
 def make_private_certificates(directory: Path) -> PrivateCertificates:
     """Create a certificate authority, and its certificate for 127.0.0.1.
 
-    As at some hosted services, that has no authority key identifier, which Python 3.13 and later demand by default.
+    As at some hosted services, that has no authority key identifier, which Python demands by default.
     """
     authority_key = ec.generate_private_key(ec.SECP256R1())
     server_key = ec.generate_private_key(ec.SECP256R1())

@@ -41,8 +41,8 @@ class Behaviour:
     requests: list[str] = field(default_factory=list)
     breaks: int = 0
     opened: list[Any] = field(default_factory=list)
-    before: Callable[[str, "FlakyFiles"], Coroutine[Any, Any, None]] | None = None
-    after: Callable[[str, "FlakyFiles"], Coroutine[Any, Any, None]] | None = None
+    before: Callable[[str, FlakyFiles], Coroutine[Any, Any, None]] | None = None
+    after: Callable[[str, FlakyFiles], Coroutine[Any, Any, None]] | None = None
 
 
 class PasswordServer(asyncssh.SSHServer):

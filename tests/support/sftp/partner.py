@@ -42,7 +42,7 @@ class TestPartner:
     def terms(self) -> SftpTerms:
         return get_terms(self.contract)
 
-    def with_terms(self, **changes: Any) -> "TestPartner":
+    def with_terms(self, **changes: Any) -> TestPartner:
         """Return a copy of this test partner with the given contract terms changed."""
         return replace(self, contract=Contract.from_flat(self.contract.model_dump() | changes))
 
@@ -149,7 +149,7 @@ class DeliveryAttempt:
     key: str = field(default_factory=lambda: uuid.uuid4().hex)
     attempt_id: UUID = field(default_factory=uuid.uuid4)
     recorder: MemoryRecorder = field(default_factory=MemoryRecorder)
-    original: "DeliveryAttempt | None" = None
+    original: DeliveryAttempt | None = None
     may_overwrite: bool = False
 
     @property
@@ -163,7 +163,7 @@ class DeliveryAttempt:
         """The content of the delivered file on the SFTP server."""
         return self.partner.read(self.file.name)
 
-    def replace(self, content: bytes | None = None, **changes: Any) -> "DeliveryAttempt":
+    def replace(self, content: bytes | None = None, **changes: Any) -> DeliveryAttempt:
         """Return a `DeliveryAttempt` for a replacement of this export, with the same delivery key."""
         return DeliveryAttempt(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
 

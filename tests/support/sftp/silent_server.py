@@ -1,7 +1,5 @@
 """A TCP server that accepts connections and never responds."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from typing import Self

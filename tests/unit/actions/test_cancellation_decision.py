@@ -1,7 +1,5 @@
 """Tests that a cancellation request has the right outcome in each export status."""
 
-from __future__ import annotations
-
 import pytest
 
 from exports.actions.request_cancellation import decide

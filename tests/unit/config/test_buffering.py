@@ -29,7 +29,7 @@ class Application:
         self.requests: list[dict[str, Any]] = []
         self.is_closed = False
 
-    def __call__(self, environ: dict[str, Any], start_response: Any) -> "Application":
+    def __call__(self, environ: dict[str, Any], start_response: Any) -> Application:
         self.requests.append(environ | {"body": environ["wsgi.input"].read()})
         start_response("200 OK", [])
         return self

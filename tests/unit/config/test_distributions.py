@@ -48,7 +48,6 @@ def test_wheel_has_every_file_of_the_application_under_three_names(wheel: Path) 
 def test_sdist_builds_the_same_wheel_and_takes_no_data_from_its_source(wheel: Path, tmp_path: Path) -> None:
     sdist = build("sdist", tmp_path / "sdist")
     with tarfile.open(sdist) as archive:
-        archive.extraction_filter = lambda member, _path: member  # Early releases of Python 3.11 have no filters.
         archive.extractall(tmp_path)  # noqa: S202 - the test has just built it
     source = tmp_path / f"contact_exports-{__version__}"
     for name in ("my-data/settings.env", "deploy/.env", "deploy/files/key.asc", "deploy/backup.zip", "deploy/.env.old"):

@@ -1,7 +1,5 @@
 """Tests for the stop signal, which interrupts a running export attempt, and for the signal's callbacks."""
 
-from __future__ import annotations
-
 import threading
 from typing import TYPE_CHECKING
 

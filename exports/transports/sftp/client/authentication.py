@@ -75,7 +75,7 @@ def _explain_refusal(user: str, refused: Sequence[str], required: Sequence[str])
 
 
 def _list_steps(
-    transport: Transport, user: str, secret: Secret, dialog: "_PasswordDialog"
+    transport: Transport, user: str, secret: Secret, dialog: _PasswordDialog
 ) -> Iterator[tuple[str, AuthenticationStep]]:
     if not (secret.private_key or secret.password):
         raise InvalidCredentialError("The stored credential contains neither a password nor a key.")
@@ -118,7 +118,7 @@ class _PasswordDialog:
         """Return the methods that the server still requires, or raise AuthenticationError with its next prompt."""
         try:
             return self._transport.auth_interactive(self._user, self._answer)
-        except (paramiko.SSHException, OSError):
+        except paramiko.SSHException, OSError:
             if self._next_prompt is None:
                 raise
             prompt = make_printable(" ".join(self._next_prompt.split()), MAX_PROMPT_LENGTH)

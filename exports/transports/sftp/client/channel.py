@@ -7,7 +7,7 @@ cannot be found, so the channel becomes unusable.
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final
 
 import paramiko
 
@@ -33,7 +33,6 @@ slower when the buffer size is very close to 32 KiB (measured on AMD EPYC with g
 """
 _MAX_EXTENSIONS: Final = 64
 
-T = TypeVar("T")
 ResponseHandler = Callable[[PacketType, PacketReader], None]
 
 
@@ -212,7 +211,7 @@ class SftpChannel:
         if sum(map(len, self._unsent)) >= _BUFFER_BYTES:
             self.flush()
 
-    def _run_io(self, operation: Callable[[], T]) -> T:
+    def _run_io[T](self, operation: Callable[[], T]) -> T:
         """Send or receive data, and mark the channel as unusable after any error.
 
         An error can leave a request partly sent, so the channel must not be used again.

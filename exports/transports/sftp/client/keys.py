@@ -103,7 +103,7 @@ def _parse_key(text: str, passphrase: str) -> object:
         except TypeError:
             problem = "has no passphrase. Leave the passphrase empty" if passphrase else "needs its passphrase"
             raise InvalidCredentialError(f"The private key {problem}.") from None
-        except (ValueError, UnsupportedAlgorithm):
+        except ValueError, UnsupportedAlgorithm:
             continue
     raise InvalidCredentialError("The private key is unreadable, or its passphrase is wrong.")
 
@@ -112,6 +112,6 @@ def _attach_certificate(key: paramiko.PKey, certificate: str) -> paramiko.PKey:
     if certificate:
         try:
             key.load_certificate(certificate)
-        except (ValueError, paramiko.SSHException):
+        except ValueError, paramiko.SSHException:
             raise InvalidCredentialError("The certificate does not belong to the private key.") from None
     return key

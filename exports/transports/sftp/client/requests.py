@@ -8,7 +8,7 @@ import hashlib
 import itertools
 from collections import deque
 from collections.abc import Callable, Iterator
-from typing import Final, TypeVar
+from typing import Final
 
 from exports.transports.sftp.client.channel import ConnectionLostError, SftpChannel, StatusError
 from exports.transports.sftp.client.packets import (
@@ -50,8 +50,6 @@ _MIN_WRITE_LIMIT: Final = 1_024
 A value of zero, which means "no limit", is therefore ignored too.
 """
 _SHA256_BYTES: Final = 32
-
-T = TypeVar("T")
 
 
 class Requests:
@@ -111,7 +109,7 @@ class Requests:
         try:
             reader = self._channel.call(PacketType.EXTENDED_REPLY, PacketType.EXTENDED, string(LIMITS))
             packet, _read, write = (self._read(reader, PacketReader.uint64) for _ in range(3))
-        except (StatusError, ConnectionLostError):
+        except StatusError, ConnectionLostError:
             return None
         stated = [limit for limit in (packet - WRITE_OVERHEAD_BYTES, write) if limit >= _MIN_WRITE_LIMIT]
         return min(stated, default=None)
@@ -202,7 +200,7 @@ class Requests:
 
         return handle
 
-    def _read(self, reader: PacketReader, field: Callable[[PacketReader], T]) -> T:
+    def _read[T](self, reader: PacketReader, field: Callable[[PacketReader], T]) -> T:
         """Read one field of an SFTP response.
 
         If the field is malformed, mark the SFTP channel as unusable and raise ConnectionLostError.
