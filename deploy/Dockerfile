@@ -5,6 +5,8 @@ FROM python:3.15-slim-trixie AS python
 RUN apt-get update \
     && apt-get install -y --no-install-recommends gpg gpg-agent libpq5 libreadline8t64 liblz4-1 \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
+# The base image has no bytecode, and an unprivileged process cannot write it.
+RUN python3 -m compileall -q -x site-packages /usr/local/lib/python3.15
 
 # Backups need the programs of the server's major version, which compose.yml sets. Debian has only an older one.
 FROM postgres:18-trixie AS postgres

@@ -10,11 +10,6 @@ from config.dev.stack import make_environment
 from exports.support.program import BASE_DIR
 
 TEMPLATE_DIRECTORIES = ("templates", "config/dev/demo/templates")
-# `manage.py check` has no option for leaving out the databases, and would connect to them.
-SYSTEM_CHECKS = (
-    "import django; django.setup(); from django.core.management import call_command; "
-    "call_command('check', deploy=True, fail_level='WARNING', databases=[])"
-)
 CHECKS = (
     ("-m", "mypy"),  # first, because it takes as long as all others together
     ("-m", "ruff", "format", "--check", "."),
@@ -23,7 +18,7 @@ CHECKS = (
     ("-m", "config.dev.template_rules", *TEMPLATE_DIRECTORIES),
     ("-c", "from importlinter.cli import lint_imports_command as main; main()"),
     ("manage.py", "makemigrations", "--check", "--dry-run", "--skip-checks"),
-    ("-c", SYSTEM_CHECKS),
+    ("-m", "config.dev.system_checks"),
 )
 
 

@@ -30,6 +30,6 @@ class Backend(EmailBackend):
 
     def _can_carry(self, address: str) -> bool:
         try:
-            return self.prep_address(address).isascii()
+            return self.prep_address(address).isascii()  # It encodes the domain, but passes any local part.
         except ValueError:
             return False

@@ -179,7 +179,7 @@ def show_failure(request: HttpRequest, failure: Failure, detail: str = "") -> Ht
 
 
 class ExplainProviderErrors(MiddlewareMixin):
-    """Explains a failure to fetch the provider's discovery document, which django-allauth does not handle."""
+    """Explains a failure to fetch the provider's discovery document, which django-allauth handles only at sign-in."""
 
     def process_exception(self, request: HttpRequest, exception: Exception) -> HttpResponse | None:
         if isinstance(exception, requests.RequestException) and request.path_info.startswith("/admin/account/oidc/"):

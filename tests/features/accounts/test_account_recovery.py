@@ -7,10 +7,12 @@ from typing import Any
 
 import pytest
 from allauth.mfa.models import Authenticator
+from django.contrib.auth.hashers import PBKDF2PasswordHasher
 from django.contrib.auth.models import User
 from django.core.exceptions import PermissionDenied
 
 from config.dev.demo.receivers import MailServer
+from config.settings import base
 from exports.actions import team
 from exports.models import AuditEntry
 from tests.support.console.pages import signed_in, submit_form, text_of
@@ -174,3 +176,16 @@ def test_sign_in_is_rate_limited_per_ipv6_network(administrator: User) -> None:
 
     assert post(PASSWORD, "2001:db8::99") == 200
     assert post(PASSWORD, "2001:db8:1::1") == 302
+
+
+def test_password_from_an_earlier_release_can_be_changed(administrator, settings):
+    settings.PASSWORD_HASHERS = base.PASSWORD_HASHERS
+    hasher = PBKDF2PasswordHasher()
+    administrator.password = hasher.encode(PASSWORD, hasher.salt(), iterations=1_000_000)
+    administrator.save()
+    form = {"oldpassword": PASSWORD, "password1": NEW_PASSWORD, "password2": NEW_PASSWORD}
+
+    assert signed_in(administrator).post("/admin/account/password/", form).status_code == 302
+
+    administrator.refresh_from_db()
+    assert administrator.check_password(NEW_PASSWORD)
