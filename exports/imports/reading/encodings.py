@@ -52,6 +52,8 @@ ENCODINGS: Final = {
 
 def find_encoding(name: str) -> str | None:
     """Return the key of `ENCODINGS` for any of an encoding's names, such as `cp1250` or `Latin-2`."""
+    if not name.isascii():  # Python has deprecated looking up such a name.
+        return None
     with suppress(LookupError, ValueError):
         codec = codecs.lookup(name).name
         for encoding in ENCODINGS:

@@ -8,14 +8,14 @@ from tests.support.installation import run_python
 TRACED_SETUP = """
 import sys
 from django.db.models.signals import class_prepared
-import manage
+from config import cli
 
 def report(sender, **_):
     print("Rendered", sender._meta.label)
 
 class_prepared.connect(report)
 sys.argv = ["manage.py", "setup", "--verbosity=2"]
-manage.main()
+cli.main()
 """
 
 

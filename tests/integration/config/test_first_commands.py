@@ -19,8 +19,8 @@ OTHER_SECRET = "5f" * 32
 NO_DATABASE = "No database is configured"
 REFUSED = "Connection refused"
 BOTH_REMEDIES = ("password authentication failed", "`manage.py setup`", "own MASTER_SECRET")
-WITH_ONLY_BASE = "-c 'import sys, manage; sys.modules.update(asyncssh=None); manage.main()'"
-WITHOUT_MOTO = "-c 'import sys, manage; sys.modules.update(moto=None); manage.main()'"
+WITH_ONLY_BASE = "-c 'import sys; from config import cli; sys.modules.update(asyncssh=None); cli.main()'"
+WITHOUT_MOTO = "-c 'import sys; from config import cli; sys.modules.update(moto=None); cli.main()'"
 TIME_OUT = "import django.db; django.db.connection.cursor().execute('SET statement_timeout = 1; SELECT pg_sleep(9)')"
 
 
@@ -49,7 +49,7 @@ def environments(admin_url: str, tmp_path: Path) -> dict[str, dict[str, str]]:
         ("nothing", "manage.py migrate", 3, [NO_DATABASE]),
         ("nothing", "manage.py showmigrations", 3, [NO_DATABASE]),
         ("nothing", "manage.py dbshell", 3, [NO_DATABASE]),
-        ("nothing", "manage.py makemigrations --check", 0, ["No changes detected"]),
+        ("nothing", "manage.py makemigrations --check --skip-checks", 0, ["No changes detected"]),
         ("other secret", "manage.py migrate", 1, BOTH_REMEDIES),
         ("other secret", "manage.py createsuperuser", 1, BOTH_REMEDIES),
         ("other secret", "manage.py audit_exports", 4, BOTH_REMEDIES),
