@@ -27,10 +27,10 @@ _MANGLED: Final = re.compile(
 )
 _SEPARATOR: Final = re.compile(r"[^\d\s()\[\]./+\u2010-\u2015\u2212-]+|[\r\n]|(?<=\d)[\s(]*(?=\+)")
 _NON_DIGITS: Final = re.compile(r"\D")
-_EXTENSION: Final = r"(?<!\W)\W*(x|ext|extension|#)\W*+\d{1,6}"
-_LAST_EXTENSION: Final = re.compile(rf"{_EXTENSION}\W*$", re.IGNORECASE)
-_INNER_EXTENSION: Final = re.compile(rf"(?<=\d){_EXTENSION}\s*/(?=[\s(+]*(\d[\s()./-]*){{9}})", re.IGNORECASE)
-"""An extension before a slash and a whole number. Before fewer digits, it is an area code, as in "#0171/2345678"."""
+_EXTENSION_MARK: Final = re.compile(r"(?<!\W)\W*(x|ext|extension|#)\W*+", re.IGNORECASE)
+_LAST_EXTENSION: Final = re.compile(rf"{_EXTENSION_MARK.pattern}\d{{1,6}}\W*$", re.IGNORECASE)
+_BEFORE_SLASH: Final = re.compile(r"(?<=\d)(\D++)(\d{1,6})([)\]]?)\s*/(?=([\d\s()./+-]*))")
+"""A few digits after a number and before a slash. They end a remark, or are the area code of the next number."""
 _OTHER_DIGITS: Final = re.compile(
     r"(19|20)\d\d-[01]\d-[0-3]\d|[0-3]?\d[./][0-3]?\d[./](19|20)\d\d"  # a date
     r"|[012]?\d\.[0-5]\d ?[-\u2013] ?[012]?\d\.[0-5]\d"  # opening hours
@@ -206,10 +206,26 @@ def _clean(text: str) -> str:
     """Remove extensions, and what keyboards and spreadsheets add to a number."""
     text = "".join(char for char in unicodedata.normalize("NFKC", text) if unicodedata.category(char) != "Cf")
     text = _LAST_EXTENSION.sub("", text.strip().removeprefix("'"))
-    text = _INNER_EXTENSION.sub(";", text)
+    text = _BEFORE_SLASH.sub(lambda match: ";" if _is_remark(*match.groups()) else match[0], text)
     if match := _FLOAT.fullmatch(text):  # written by a program that took the number for a quantity
         return match[1]
     return text
+
+
+def _is_remark(words: str, digits: str, bracket: str, following: str) -> bool:
+    """Tell "x12 / 20 12 34 56" and "(after 6) / 0171 2345678" from an area code, as in "cel 11/98765-4321"."""
+    length = len(keep_digits(following))
+    is_extension = _EXTENSION_MARK.fullmatch(words) is not None
+    if digits.startswith("0"):  # Eight digits can still follow an area code, as in "#030/23456789".
+        return is_extension and length > _MIN_UNPREFIXED_DIGITS
+    if is_extension:
+        return length >= _MIN_UNPREFIXED_DIGITS
+    if not any(map(str.isalpha, words)) or words.rstrip().endswith(("(", "[", "+")):
+        return False
+    if bracket:
+        return length >= _MIN_UNPREFIXED_DIGITS
+    # Without the space, it could be a date.
+    return following.startswith((" 0", " (0")) and length > _MIN_UNPREFIXED_DIGITS
 
 
 def _split_at_slashes(text: str, country: str) -> list[str]:

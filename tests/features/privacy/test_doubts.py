@@ -411,6 +411,8 @@ def test_national_number_finds_a_later_contact_that_has_its_country_code(letter_
         (record_over_rest, "+49 30 1234567, 030 1234567, 0113 496 0002"),
         (record_over_rest, "0113 496 0002 or 030 1234567"),
         (record_over_rest, "+49 30 1234567 ext. 5 / 0113 496 0002"),
+        (record_over_rest, "+49 30 1234567 (ext 12) / 0113 496 0002"),
+        (record_over_rest, "+49 30 1234567 (after 6) / 0113 496 0002"),
         (record_over_rest, "+49 30 1234567 / 0113/496 0002 / 030 1234567"),
         (record_over_rest, "0113 496 0002 / +49 30 1234567"),
     ],
@@ -429,6 +431,13 @@ def test_remark_beside_a_number_leaves_out_no_stranger(letter_shop, remark):
     record_over_rest(letter_shop, phone=f"+49 30 1234567 {remark}")
 
     assert receive(letter_shop) == {"bo", "dan"}
+
+
+def test_short_number_after_an_extension_counts(letter_shop):
+    upload(letter_shop, "ID,Phone", "ann,+45 33 12 34 57", "copy,+45 20 12 34 57", "bo,+45 20 12 34 58")
+    record_over_rest(letter_shop, phone="+45 33 12 34 57 x12 / 20 12 34 57")
+
+    assert receive(letter_shop) == {"bo"}
 
 
 def test_request_with_two_numbers_can_be_retried_after_an_import(letter_shop):

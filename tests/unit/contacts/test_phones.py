@@ -106,3 +106,23 @@ def test_area_code_is_not_taken_for_an_extension(text: str) -> None:
 )
 def test_national_numbers_are_split_only_at_slashes_between_them(text: str, expected: list[str]) -> None:
     assert list(map(keep_digits, list_national_numbers(text))) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "country", "expected"),
+    [
+        ("33 12 34 56 x12 / 20 12 34 56", "DK", ["+4533123456", "+4520123456"]),
+        ("6123 4567 ext 12 / 9123 4567", "SG", ["+6561234567", "+6591234567"]),
+        ("020 7946 0951 (ext 12) / 07911 123451", "GB", ["+442079460951", "+447911123451"]),
+        ("020 7946 0953 (after 6) / 07911 123453", "GB", ["+442079460953", "+447911123453"]),
+        ("01 42 68 53 00 poste 12 / 06 12 34 56 78", "FR", ["+33142685300", "+33612345678"]),
+        ("030 1234567 Durchwahl 30 / 0171 2345678", "DE", ["+49301234567", MOBILE]),
+        ("030 1234567 seit 1/02/2021 / 0171 2345678", "DE", ["+49301234567", MOBILE]),
+        # These digits are area codes.
+        ("030 1234567 mobil 171 / 2345678", "DE", ["+49301234567", MOBILE]),
+        ("030 1234567 #030/23456789", "DE", ["+49301234567", "+493023456789"]),
+        ("11 3456-7890 cel 11/98765-4321", "BR", ["+551134567890", "+5511987654321"]),
+    ],
+)
+def test_digits_of_a_remark_are_no_area_code_of_the_next_number(text, country, expected):
+    assert find_phones(text, country) == expected
