@@ -9,7 +9,9 @@ Contract tests: `test_email_is_retried_after_server_failure` in tests/integratio
 
 import smtplib
 from collections.abc import Sequence
+from contextlib import suppress
 
+import idna
 from django.core.mail import EmailMessage
 from django.core.mail.backends.smtp import EmailBackend
 
@@ -23,13 +25,16 @@ class Backend(EmailBackend):
 
     def send_messages(self, email_messages: Sequence[EmailMessage]) -> int:
         for message in email_messages:
-            for address in [*message.recipients(), *message.reply_to]:
-                if not self._can_carry(address):
-                    raise AddressError(f"The address {address} has a character that email does not allow.")
+            message.to = list(map(self._encode, message.to))
+            message.reply_to = list(map(self._encode, message.reply_to))
         return super().send_messages(email_messages)
 
-    def _can_carry(self, address: str) -> bool:
-        try:
-            return self.prep_address(address).isascii()  # It encodes the domain, but passes any local part.
-        except ValueError:
-            return False
+    def _encode(self, address: str) -> str:
+        """Return an address in ASCII. Django would follow IDNA 2003, which turns straße.de into strasse.de."""
+        local_part, _, domain = address.rpartition("@")
+        with suppress(ValueError):
+            if not domain.isascii():
+                domain = idna.encode(domain, uts46=True).decode()
+            if local_part.isascii():
+                return self.prep_address(f"{local_part}@{domain}")
+        raise AddressError(f"The address {address} has a character that email does not allow.")

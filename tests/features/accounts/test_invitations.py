@@ -77,6 +77,12 @@ def test_address_that_smtp_cannot_carry_is_named(administrator, tenant, mail_ser
     assert mail_server.mails == []
 
 
+def test_domain_with_sharp_s_is_not_taken_for_another(administrator, tenant, mail_server):
+    invite(administrator, tenant, email="vera@straße.example", send_email="on")
+
+    assert [mail["To"] for mail in mail_server.mails] == ["vera@xn--strae-oqa.example"]
+
+
 @pytest.mark.parametrize(
     "name", ["Harbour Trust, Inc.", '"Harbour Trust, Inc."', "Exports: crm@harbour", "Müller, Söhne"]
 )
