@@ -1,11 +1,11 @@
-"""Middleware for the proxy's headers, the monitoring endpoints, and errors that any request can meet."""
+"""Middleware for the query string, the proxy's headers, monitoring, and errors that any request can meet."""
 
 import logging
 from collections.abc import Callable
 from typing import Final
 
 from django.conf import settings
-from django.http import HttpRequest, HttpResponse, JsonResponse
+from django.http import HttpRequest, HttpResponse, JsonResponse, QueryDict
 from django.shortcuts import render
 from django.urls import Resolver404, resolve
 from django.utils.deprecation import MiddlewareMixin
@@ -24,6 +24,17 @@ PROXY_ADVICE: Final = (
     "The reverse proxy did not say that this request came over HTTPS. It must send the header "
     "X-Forwarded-Proto: https, and pass on the Host header. The installation guide has an example."
 )
+
+
+def read_query_as_utf_8(get_response: GetResponse) -> GetResponse:
+    """Keep the body's charset away from the query string, to which Django would apply it too."""
+
+    def middleware(request: HttpRequest) -> HttpResponse:
+        if request.encoding:
+            request.GET = QueryDict(request.META.get("QUERY_STRING", "").encode("latin-1"))  # WSGI's form of bytes
+        return get_response(request)
+
+    return middleware
 
 
 def explain_proxy_headers(get_response: GetResponse) -> GetResponse:

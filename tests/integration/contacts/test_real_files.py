@@ -4,6 +4,7 @@ import gzip
 import io
 from contextlib import suppress
 from typing import Any
+from urllib.parse import urlencode
 
 import openpyxl
 import pytest
@@ -37,9 +38,11 @@ def upload(manager: RoleClient, content: bytes, **options: str) -> str:
     return str(response["Location"]).removesuffix("mapping/")
 
 
-def post(tenant: Tenant, body: bytes, media_type: str, **headers: str) -> Any:
+def post(tenant: Tenant, body: bytes, media_type: str, query: str = "", **headers: str) -> Any:
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
-    return RoleClient().generic("POST", "/api/v1/imports/", body, media_type, headers=api_client.headers | headers)
+    return RoleClient().generic(
+        "POST", f"/api/v1/imports/?{query}", body, media_type, headers=api_client.headers | headers
+    )
 
 
 def test_phone_numbers_are_real_or_invalid(tenant: Tenant) -> None:
@@ -168,6 +171,15 @@ def test_encoding_can_be_declared_by_any_of_its_names(tenant: Tenant) -> None:
 
     assert read_values(tenant, "city") == {"1": "Łódź", "2": "Śląsk"}
     assert post(tenant, PLAIN, "text/csv; charset=klingon").status_code == 400
+
+
+@pytest.mark.parametrize("charset", ["windows-1252", "utf-16"])
+def test_charset_of_the_body_does_not_apply_to_the_query(tenant, charset):
+    query = urlencode({"columns": '{"Größte Stadt": "city"}'})
+    response = post(tenant, "id,Größte Stadt\n1,Köln\n".encode(charset), f"text/csv; charset={charset}", query)
+    run_imports()
+
+    assert (response.status_code, read_values(tenant, "city")) == (201, {"1": "Köln"})
 
 
 @pytest.mark.parametrize(
