@@ -196,6 +196,34 @@ def test_namesake_stays_out_until_someone_decides_about_her(letter_shop):
     assert receive(letter_shop) == {"bo"}
 
 
+@pytest.mark.parametrize("record", [record_over_rest, record_by_file])
+@pytest.mark.parametrize(
+    ("later", "sent"),
+    [
+        (["ann,Annie,Adler,8 Pine Drive,94110"], {"bo"}),
+        (["ann,Cy,Cole,8 Pine Drive,94110"], {"ann", "bo"}),
+        (["ann,Annie,Adler,8 Pine Drive,94110", "ann,Annie,Adler,7 Dock Road,60601"], {"bo"}),
+        (["ann,Annie,Adler,8 Pine Drive,94110", "copy,Annie,Adler,8 Pine Drive,94110"], {"bo"}),
+        (["ann,Annie,Adler,8 Pine Drive,94110", "ann,Cy,Cole,8 Pine Drive,94110"], {"ann", "bo"}),
+    ],
+)
+def test_near_contact_stays_out_after_a_move_while_it_keeps_its_name(letter_shop, record, later, sent):
+    upload(letter_shop, POSTAL, ANN.replace(",Ann,", ",Annie,"), BO)
+    record(letter_shop, **LETTER)
+    for line in later:
+        update(letter_shop, POSTAL, line)
+
+    assert receive(letter_shop) == sent
+
+
+def test_near_contact_that_moves_is_sent_if_the_writer_was_found(letter_shop):
+    upload(letter_shop, POSTAL, ANN, ANN.replace("ann,Ann,", "niece,Annie,"), BO)
+    record_over_rest(letter_shop, **LETTER)
+    update(letter_shop, POSTAL, "niece,Annie,Adler,8 Pine Drive,94110")
+
+    assert receive(letter_shop) == {"niece", "bo"}
+
+
 def test_someone_else_holds_for_a_repeated_letter_and_spares_a_new_customer(letter_shop):
     upload(letter_shop, POSTAL, SMITHS[0], BO)
     decide_all(letter_shop, record_over_rest(letter_shop, **SMITHS_LETTER), is_same_person=False)
@@ -362,7 +390,7 @@ def test_earlier_answer_holds_for_a_namesake_whom_an_import_brings_up(letter_sho
     update(letter_shop, POSTAL, "young,Ann,Young,9 Pine Drive,94110")
     record_over_rest(letter_shop, **NEW_ADDRESS)
 
-    update(letter_shop, POSTAL, "young,Ann,Young,77 Dock Road,60601")
+    update(letter_shop, POSTAL, "young,Cy,Young,77 Dock Road,60601")
 
     assert receive(letter_shop) == {"ann", "bo", "young"}
 
