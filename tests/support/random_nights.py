@@ -92,6 +92,9 @@ class NightlyCrm:
 
         file = io.StringIO()
         if self.settings.is_json_lines:
+            # The keys' order follows the first object. If it changed every night, no row could take the shortcut.
+            if count == CONTACTS - 1:
+                print(json.dumps(rows.pop(0)), file=file)
             for row in rows:  # Many serializers omit what is null.
                 print(json.dumps({header: cell for header, cell in row.items() if cell != "NULL"}), file=file)
         else:

@@ -67,7 +67,12 @@ class Screen(HTMLParser):
 
     @property
     def asks_about_another_campaign(self) -> bool:
-        return b"is for the same people as" in self.response.content and "action-form" in self.forms
+        # The question about a denied file does not say so, but its table has no file of this campaign.
+        is_about_denial = "A file for the same people was marked as not delivered" in self.text
+        is_other_denial = is_about_denial and f"mailing-{fields_of(self.response).get('name')}-" not in self.text
+        return (
+            is_other_denial or b"is for the same people as" in self.response.content
+        ) and "action-form" in self.forms
 
     @property
     def has_main_button(self) -> bool:
