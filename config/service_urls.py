@@ -17,6 +17,7 @@ from urllib.parse import parse_qsl, unquote, urlencode, urlsplit
 from psycopg import ProgrammingError
 from psycopg.conninfo import conninfo_to_dict
 
+from exports.support.domains import encode_domain
 from exports.support.proxy import PERCENT_ENCODING_HINT
 
 LOOPBACK_HOSTS = frozenset({"localhost", "127.0.0.1", "[::1]"})
@@ -114,19 +115,20 @@ def mailer_options(url: str) -> dict[str, Any]:
     """Return an entry of Django's MAILERS setting for `scheme://user:password@host:port`."""
     try:
         parts = urlsplit(url)
+        host = encode_domain(parts.hostname or "")
         port = parts.port
     except ValueError:  # Its message may quote the password.
         raise _explain_format("scheme://user:password@host:port, with a number as the port") from None
     if parts.scheme not in MAIL_PORTS:
         raise ValueError("use smtps:// or smtp+ssl:// (TLS), smtp+tls:// (STARTTLS) or smtp:// (unencrypted)")
-    if not parts.hostname or parts.path.strip("/") or parts.query or parts.fragment:
+    if not host or parts.path.strip("/") or parts.query or parts.fragment:
         raise _explain_format("scheme://user:password@host:port, without a path or options")
     if parts.scheme == "smtp" and parts.password and get_host(url) not in LOOPBACK_HOSTS:
         raise ValueError("smtp:// would send the password unencrypted; use smtps:// or smtp+tls://")
     return {
         "BACKEND": "exports.compat.smtp_backend.Backend",
         "OPTIONS": {
-            "host": parts.hostname,
+            "host": host,
             "port": port or MAIL_PORTS[parts.scheme],
             "username": unquote(parts.username or ""),
             "password": unquote(parts.password or ""),
@@ -148,7 +150,7 @@ def parse_sender(sender: str) -> str:
         if match := re.fullmatch(r'(".*"|[^<>\r\n]*?) *<(.*)>', address):
             name, address = match.groups()
         mailbox = Address(unquote_name(name), addr_spec=address)
-        ascii_mailbox = Address(username=mailbox.username, domain=mailbox.domain.encode("idna").decode())
+        ascii_mailbox = Address(username=mailbox.username, domain=encode_domain(mailbox.domain))
         return formataddr((mailbox.display_name, ascii_mailbox.addr_spec))
     except ValueError, HeaderParseError, IndexError, AttributeError:  # The parser raises each of these.
         raise ValueError("expected one address, as in exports@example.org or Name <exports@example.org>") from None

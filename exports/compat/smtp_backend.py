@@ -11,10 +11,10 @@ import smtplib
 from collections.abc import Sequence
 from contextlib import suppress
 
-import idna
 from django.core.mail import EmailMessage
 from django.core.mail.backends.smtp import EmailBackend
 
+from exports.support.domains import encode_domain
 from exports.support.smtp import AddressError, Client, TLSClient
 
 
@@ -30,11 +30,8 @@ class Backend(EmailBackend):
         return super().send_messages(email_messages)
 
     def _encode(self, address: str) -> str:
-        """Return an address in ASCII. Django would follow IDNA 2003, which turns straße.de into strasse.de."""
         local_part, _, domain = address.rpartition("@")
         with suppress(ValueError):
-            if not domain.isascii():
-                domain = idna.encode(domain, uts46=True).decode()
             if local_part.isascii():
-                return self.prep_address(f"{local_part}@{domain}")
+                return self.prep_address(f"{local_part}@{encode_domain(domain)}")
         raise AddressError(f"The address {address} has a character that email does not allow.")

@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 
 from django.conf import settings
 
+from exports.support.domains import encode_domain
 from exports.support.network import shut_down
 
 TIMEOUT_SECONDS: Final = 15.0
@@ -38,7 +39,7 @@ def _get_greeting_name() -> str | None:
     try:
         address = ip_address(host)
     except ValueError:
-        return host.encode("idna").decode() if "." in host else None
+        return encode_domain(host) if "." in host else None
     return f"[IPv6:{address}]" if isinstance(address, IPv6Address) else f"[{address}]"
 
 

@@ -111,6 +111,7 @@ def strict_server(mail_server: MailServer, monkeypatch: pytest.MonkeyPatch) -> M
     ("public_url", "greeting"),
     [
         ("https://exports.example.org:8443", r"exports\.example\.org"),
+        ("https://straße.example", r"xn--strae-oqa\.example"),
         ("https://192.0.2.7", r"\[192\.0\.2\.7\]"),
         ("https://[2001:db8::7]", r"\[IPv6:2001:db8::7\]"),
         ("http://localhost:8000", r"\[[\d.]+\]"),

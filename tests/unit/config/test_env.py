@@ -17,7 +17,7 @@ from config import local_installation
 from config.env import URL_VARIABLE, read_environment
 from config.management.commands import backup
 from config.processes import build_environment, resolve_variables
-from config.service_urls import parse_database_url, parse_public_url, parse_sender
+from config.service_urls import mailer_options, parse_database_url, parse_public_url, parse_sender
 from exports.support.program import BASE_DIR
 from tests.support.installation import run_python
 
@@ -246,3 +246,8 @@ def test_backup_does_not_create_its_directory_below_an_empty_mount_point(tmp_pat
 @pytest.mark.parametrize("sender", ["exports@example.org (Harbour Trust)", '"Harbour" Trust <exports@example.org>'])
 def test_valid_sender_is_left_as_it_is(sender: str) -> None:
     assert parse_sender(sender) == sender
+
+
+def test_sender_and_mail_server_keep_their_international_domain() -> None:
+    assert parse_sender("Post <post@straße.example>") == "Post <post@xn--strae-oqa.example>"
+    assert mailer_options("smtps://mail.straße.example")["OPTIONS"]["host"] == "mail.xn--strae-oqa.example"
