@@ -1,6 +1,7 @@
 """Stored requests and entries that have no loose keys, or only the keys of garbled text."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 from unittest.mock import patch
 
 import pytest
@@ -8,11 +9,11 @@ import pytest
 from exports.choices import IdentifierKind
 from exports.contacts.matching.identifiers import Details, get_hasher
 from exports.imports.rehashing import rehash_contacts
-from exports.models import ContactStore
+from exports.models import ClientScope, Contact, ContactStore, Tenant
 from exports.sql import execute
 from tests.support.constants import ALIASES
 from tests.support.database.scratch import manage
-from tests.support.factories import ListFactory
+from tests.support.factories import ApiTestClientFactory, ListFactory
 from tests.support.letter_shop import LetterShop
 from tests.support.lists import not_on
 from tests.support.people import BO, POSTAL, receive, record_over_rest, upload
@@ -39,6 +40,12 @@ WHERE external_id = 'ann'
 ADD_MENTIONS = """
 UPDATE contacts SET originals[7] = external_id || '@work.example', normalized[7] = external_id || '@work.example'
 WHERE external_id IN ('bob', 'cy')
+"""
+ADD_ASSISTANTS = """
+WITH field AS (UPDATE contact_fields SET type = 'email' WHERE key = 'notes')
+UPDATE contacts SET originals[7] = 'first@work.example', normalized[7] = 'first@work.example',
+                    email_hashes = email_hashes || %(hashes)s::bigint[]
+WHERE external_id = 'ann'
 """
 LEFT_OUT = """
 SELECT external_id
@@ -69,6 +76,24 @@ def test_single_requests_leave_out_their_doubts_and_registers_nobody_new(
 
         assert {external_id for (external_id,) in execute(LEFT_OUT)} == left_out
         manage(database, "audit_exports", **dumps.SETTINGS)
+
+
+def test_unstored_address_from_a_further_field_erases_nobody_unasked(stack, admin_url, settings):
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "2.6.0.sql") as database:
+        tenant_id = ContactStore.objects.get().tenant_id
+        hashes = get_hasher(tenant_id).hash_emails("first@work.example second@work.example")
+        execute(ADD_ASSISTANTS, {"hashes": hashes})
+
+        manage(database, "setup", **dumps.SETTINGS)
+
+        client = ApiTestClientFactory.create(tenants=Tenant.objects.all(), scopes=ClientScope.values)
+        shop = SimpleNamespace(crm=client)
+        ann = Contact.objects.filter(external_id="ann")
+        assert record_over_rest(shop, "Erasure", email="second@work.example").links.get().excluded_at
+        assert ann.exists()
+        record_over_rest(shop, "Erasure", email="ann@example.org")
+        assert not ann.exists()
 
 
 @pytest.mark.parametrize("kind", ["postal", "name_postal", "request"])
