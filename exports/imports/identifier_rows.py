@@ -20,6 +20,7 @@ from exports.contacts.values import describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
 from exports.imports.history import MAX_HISTORY, find_completed
 from exports.imports.importer import Importer
+from exports.imports.lost_rows import check_lost_rows
 from exports.imports.reading.aliases import MAIN_HEADERS, count_known_headers, simplify
 from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.phone_columns import (
@@ -251,6 +252,8 @@ class IdentifierImporter(Importer):
         total = max(self.rows_read, count)
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
             report.risks.append(Risk(f"{count:,} of {total:,} rows cannot be used.", "They would not be imported."))
+        else:
+            report.further_risks += check_lost_rows(self.record, report, "The people in them can still be sent.")
 
     def _suggest_country(self) -> str:
         """Return the country of the last import that had the same target, or else the one that contacts are in."""
@@ -303,6 +306,16 @@ def list_phones(row: Subject) -> list[str]:
 
 def phone_lacks_country(row: Subject) -> bool:
     return not row.country and any(map(list_national_numbers, row.phone.split(_CELL_SEPARATOR)))
+
+
+def quote_person(row: Subject) -> str:
+    """Return the content of an unusable row for `Report.reject()`. A placeholder such as "unknown" is about nobody."""
+    # A number that only lacks its country is a risk of its own.
+    has_phone = count_digits(row.phone) >= MIN_PHONE_DIGITS and not phone_lacks_country(row)
+    has_email = "@" in row.email or "." in row.email
+    if has_phone or has_email or row.external_id or any(row.details):
+        return repr([row.external_id, row.email, row.phone, *row.details])
+    return ""
 
 
 def describe_invalid_phone(row: Subject) -> str:
@@ -460,7 +473,7 @@ def _keep_literal(batch: list[tuple[int, Subject]], report: Report) -> list[tupl
             if any(getattr(rows[line], other) for other in IDENTIFYING_PARTS):
                 report.remark(line, f"Ignored a value: {reason}.")
             else:
-                report.reject(line, reason)
+                report.reject(line, reason, text)
                 del rows[line]
     return list(rows.items())
 
@@ -469,5 +482,5 @@ def _accept_text(line: int, row: Subject, report: Report) -> bool:
     cells = [getattr(row, part) for part in ROW_PARTS]
     is_text = is_readable("".join(cells))
     if not is_text:
-        report.reject(line, describe_unreadable(cells))
+        report.reject(line, describe_unreadable(cells), repr(cells))
     return is_text

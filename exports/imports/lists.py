@@ -21,7 +21,13 @@ from exports.contacts.spreadsheets import IdSpellings
 from exports.files.list_conditions import count_on_list
 from exports.import_settings import ImportSettings
 from exports.imports.age import renew_age
-from exports.imports.identifier_rows import IdentifierImporter, describe_invalid_phone, list_phones, phone_lacks_country
+from exports.imports.identifier_rows import (
+    IdentifierImporter,
+    describe_invalid_phone,
+    list_phones,
+    phone_lacks_country,
+    quote_person,
+)
 from exports.imports.importer import Importer
 from exports.imports.reading.tables import Table
 from exports.imports.report import Report
@@ -155,16 +161,18 @@ class ListFileImporter(IdentifierImporter, ListImporter):
                 if entry.hashes:
                     entries.add(entry, line)
                 elif row.phone:
-                    report.reject(line, describe_invalid_phone(row), lacks_country=phone_lacks_country(row))
+                    report.reject(
+                        line, describe_invalid_phone(row), quote_person(row), lacks_country=phone_lacks_country(row)
+                    )
                 else:
-                    report.reject(line, _UNUSABLE_ROWS[kind])
+                    report.reject(line, _UNUSABLE_ROWS[kind], quote_person(row))
         self.check_rows(report)
         return report
 
     def delete_row(self, line: int, row: Subject, report: Report) -> None:
         kind = ListKind(self._list.kind)
         if kind.is_postal:  # several people's entries can have a hash in common
-            report.reject(line, "a postal address cannot be deleted by itself; replace the list instead")
+            report.reject(line, "a postal address cannot be deleted by itself; replace the list instead", content="")
             return
 
         self._entries.remove(_hash_row(row, kind, self._hasher).hashes)

@@ -16,6 +16,7 @@ from exports.imports.identifier_rows import (
     describe_invalid_phone,
     list_phones,
     phone_lacks_country,
+    quote_person,
 )
 from exports.imports.lease import Progress
 from exports.imports.reading.tables import Table
@@ -47,7 +48,9 @@ WHERE external_id IS NOT NULL AND id IN (
 
 class _Objection(NamedTuple):
     line: int
+    row: Subject
     subject: Subject
+    """The usable values of `row`."""
 
 
 class ObjectionImporter(IdentifierImporter):
@@ -75,7 +78,7 @@ class ObjectionImporter(IdentifierImporter):
         before = self._count_excluded()
         hasher = get_hasher(self.record.tenant_id)
         for batch in self.read_rows(table, report):
-            objections = [_Objection(line, _read_subject(line, row, report, hasher)) for line, row in batch]
+            objections = [_Objection(line, row, _read_subject(line, row, report, hasher)) for line, row in batch]
             self._record(objections, report)
         self.check_rows(report)
 
@@ -134,13 +137,13 @@ class ObjectionImporter(IdentifierImporter):
             requests = [(self._make_request(request_id, row.line), row.subject) for request_id, row in new.items()]
             errors = record_objections(tenant_id, requests)
             for request_id, error in zip(list(new), errors, strict=True):
-                line, subject = new.pop(request_id)
+                line, written, subject = new.pop(request_id)
                 if isinstance(error, SharedValueError):
                     # The rest of the row may still identify the person, so it gets another round.
                     report.remark(line, f"Ignored a value: {error.reason}.")
-                    new[request_id] = _Objection(line, _drop_value(subject, error.value, hasher))
+                    new[request_id] = _Objection(line, written, _drop_value(subject, error.value, hasher))
                 elif error:
-                    report.reject(line, str(error).removesuffix("."))
+                    report.reject(line, str(error).removesuffix("."), quote_person(written))
                 else:
                     added_lines[request_id] = line
 

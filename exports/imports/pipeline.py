@@ -268,11 +268,11 @@ class Pipeline:
             external_id = self._plan.read_id(cells[self._plan.id_index])
             imported_cells = self._plan.get_cells(cells)
             if external_id is None:
-                self._report.reject(line, "the ID is missing or malformed")
+                self._report.reject(line, "the ID is missing or malformed", content="")  # No contact has it.
             elif is_rounded(external_id):
-                self._report.reject(line, ROUNDED_ID)
+                self._report.reject(line, ROUNDED_ID, record)
             elif not is_readable("".join(imported_cells)):
-                self._report.reject(line, describe_unreadable(imported_cells))
+                self._report.reject(line, describe_unreadable(imported_cells), record)
                 unreadable_ids.append(external_id)
             elif earlier := rows.get(external_id, previous_rows.get(external_id)):
                 self._skip_duplicate(line, is_identical=earlier.row_hash == row_hash)

@@ -79,7 +79,7 @@ class Report:
     columns: dict[str, ColumnReport] = field(default_factory=dict)
     problems: list[RowProblem] = field(default_factory=list)
     risks: list[Risk] = field(default_factory=list)
-    mapping_risks: list[Risk] = field(default_factory=list)
+    further_risks: list[Risk] = field(default_factory=list)
     """The runner adds these to `risks` after its check for unusual deletions, which any other risk suppresses."""
     joined_columns: set[str] = field(default_factory=set)
     """The columns that are read as a part of another, and so are not ignored even without a field."""
@@ -89,6 +89,8 @@ class Report:
     """The numbers of the contacts for which an opt-out has replaced a newer value."""
     first_unreadable: tuple[int, str] | None = None
     """The line and the message of the first row that was rejected."""
+    lost_rows: dict[int, int] = field(default_factory=dict)
+    """A digest of each rejected row that may be about someone, by its line."""
     _lines: defaultdict[tuple[ProblemKind, str], list[int]] = field(default_factory=lambda: defaultdict(list))
     _replaced: int = 0
 
@@ -112,8 +114,13 @@ class Report:
         self.counts["skipped"] += 1
         self._add(line, "skipped", f"{SKIPPED}{reason}.")
 
-    def reject(self, line: int, reason: str, *, lacks_country: bool = False) -> None:
-        """Record a row that is skipped because it is unreadable. A full import may then delete its contact."""
+    def reject(self, line: int, reason: str, content: str, *, lacks_country: bool = False) -> None:
+        """Record a row that is skipped because it is unreadable. A full import may then delete its contact.
+
+        `content` is the row's text, or empty if nobody can be exported for lack of this row.
+        """
+        if content:
+            self.lost_rows[line] = xxh3_128_intdigest(content.encode(errors="surrogatepass"))
         self.counts.update(("skipped", "unreadable"))
         message = f"Unreadable: {reason}."
         self.first_unreadable = min(self.first_unreadable or (line, message), (line, message))
