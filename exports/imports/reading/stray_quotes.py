@@ -1,7 +1,7 @@
 """Tells a quoted cell from rows that happen to lie between two quotation marks, such as inch or ditto marks."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Final
 
 from exports.import_settings import Question
@@ -12,6 +12,9 @@ _CODE: Final = re.compile(r"\S*\d\S*|[\W\d]+")
 _DIGIT: Final = re.compile(r"\d")
 _EMAIL: Final = re.compile(r"[^\s@]++@[^\s@]++")
 _MAX_CLASSIFIED_LENGTH: Final = 100
+
+type _Values = dict[tuple[int, str], str]
+"""Some cells of a line, by their index and their kind."""
 
 
 class StrayQuotes:
@@ -37,8 +40,7 @@ class StrayQuotes:
         if self._answers.use(Question.QUOTED_ROWS) == ROWS:
             return True
         # The cells around a note may change every night. Within one line, they are the ones that shift.
-        notes = [cell for cell in cells if len(cell.splitlines()) > 1]
-        self._answers.omit(Question.QUOTED_ROWS, repr(notes or cells))
+        self._answers.omit(Question.QUOTED_ROWS, repr(_list_notes(cells) or cells))
         if len(self._spans) <= _MAX_NAMED_SPANS:
             last_line = first_line + len(lines) - 1
             self._spans.append(f"lines {first_line:,} to {last_line:,}" if len(lines) > 1 else f"line {first_line:,}")
@@ -62,7 +64,9 @@ class StrayQuotes:
         if len(lines) == 1:  # Two ditto marks in one row would shift the cells after them.
             return len(cells) < self._width == len(self.split(lines[0]))
 
-        if self._continues_email_column(lines) or (self._answers.needs_every_row and self._continues_number(lines)):
+        if self._continues_email_column(lines, cells):
+            return True
+        if self._answers.needs_every_row and self._continues_number(lines, cells):
             return True
 
         # Counting is much faster than splitting, and clears nearly every real note.
@@ -74,30 +78,51 @@ class StrayQuotes:
             return False
         return any(len(row) == self._width and _are_alike(first[0], row[0]) for row in map(self.split, further))
 
-    def _continues_email_column(self, lines: Sequence[str]) -> bool:
+    def _continues_email_column(self, lines: Sequence[str], cells: Sequence[str]) -> bool:
         """Return whether a further line has an email address below the first line's, however many cells it has."""
         further = [line for line in lines[1:] if "@" in line and self._delimiter in line]
-        if not further:
-            return False
-        columns = self._find_email_columns(lines[0])
-        return any(columns & self._find_email_columns(line) for line in further)
+        return bool(further) and self._continues_column(self._find_emails, lines[0], further, cells)
 
-    def _continues_number(self, lines: Sequence[str]) -> bool:
+    def _continues_number(self, lines: Sequence[str], cells: Sequence[str]) -> bool:
         """Return whether a further line has an ID, a phone number or a part of an address below the first line's.
 
         Among the notes of many contacts, some line would do so by chance.
         """
-        columns = self._find_number_columns(lines[0])
-        return any(columns & self._find_number_columns(line) for line in lines[1:])
+        return self._continues_column(self._find_numbers, lines[0], lines[1:], cells)
 
-    def _find_number_columns(self, line: str) -> set[tuple[int, str]]:
-        """Return the index and the kind of each cell that has a digit, and no quotation mark."""
-        cells = (cell.strip()[:_MAX_CLASSIFIED_LENGTH] for cell in self.split(line))
-        return {(index, _classify(cell)) for index, cell in enumerate(cells) if _DIGIT.search(cell) and '"' not in cell}
+    def _continues_column(
+        self, find: Callable[[str], _Values], first: str, further: Sequence[str], cells: Sequence[str]
+    ) -> bool:
+        """Return whether two lines have a value in one column, and CSV reads one of them as a part of a quoted cell.
 
-    def _find_email_columns(self, line: str) -> set[int]:
+        If it reads both as cells of a whole record, one comes before a note and one after it, and they align by chance.
+        """
+        is_whole = len(cells) == self._width
+        notes = "\n".join(_list_notes(cells))
+        above = find(first)
+        for below in map(find, further):
+            for column in above.keys() & below.keys():
+                if not is_whole or above[column] in notes or below[column] in notes:
+                    return True
+        return False
+
+    def _find_numbers(self, line: str) -> _Values:
+        """Return each cell that has a digit, and no quotation mark."""
+        numbers = {}
+        for index, cell in enumerate(self.split(line)):
+            text = cell.strip()[:_MAX_CLASSIFIED_LENGTH]
+            if _DIGIT.search(text) and '"' not in text:
+                numbers[index, _classify(text)] = text
+        return numbers
+
+    def _find_emails(self, line: str) -> _Values:
         # A signature's address follows a space.
-        return {index for index, cell in enumerate(self.split(line)) if _EMAIL.fullmatch(cell)}
+        cells = enumerate(self.split(line))
+        return {(index, "address"): cell.strip('"') for index, cell in cells if _EMAIL.fullmatch(cell)}
+
+
+def _list_notes(cells: Sequence[str]) -> list[str]:
+    return [cell for cell in cells if "\n" in cell or "\r" in cell]
 
 
 def _are_alike(cell: str, other: str) -> bool:

@@ -269,6 +269,18 @@ def test_stray_marks_around_uneven_objections_lose_none(tenant: Tenant, content:
     assert "3 added" in import_text(tenant, content, "--answer=quoted_rows=rows", command="import_objections")
 
 
+@pytest.mark.parametrize(
+    "rows",
+    [
+        '1,"Ann,ann@example.org\n2,Bo",bo@example.org,Ulm\n',
+        '1,Ann,ann@example.org,"Ulm\n2,Bo,bo@example.org"\n',
+        '1,Ann,ann@example.org,"Ulm\n2,Bo",bo@example.org\n',
+    ],
+)
+def test_stray_marks_around_either_address_wait_beside_a_short_row(tenant: Tenant, rows: str) -> None:
+    assert "on lines 2 to 3" in wait(tenant, f"id,name,email,city\n{rows}3,Cy,cy@example.org,Hof\n")
+
+
 def test_cell_that_looks_like_rows_can_be_kept(tenant: Tenant) -> None:
     import_text(tenant, STRAY, "--answer=quoted_rows=cell")
     import_text(tenant, STRAY.replace("Ulm", "Hof"))
@@ -284,6 +296,7 @@ def test_cell_that_looks_like_rows_can_be_kept(tenant: Tenant) -> None:
         'id,email,notes\n1,ann@example.org,"She wrote:\nAnn Adler, ann@example.org\nann@example.org"\n',
         'id,notes\n1,"12 Mill Road\nLeeds, UK"\n',
         'city,notes,id\nUlm,"Called\nThen wrote, once",1\n',
+        'id,email,notes,assistant_email\n1,ann@example.org,"Called.\nTwice",pa@example.org\n',
     ],
 )
 def test_note_with_several_lines_is_imported_unasked(tenant: Tenant, content: str) -> None:
@@ -418,9 +431,14 @@ def test_repeated_upload_of_objections_asks_about_other_hidden_rows(tenant: Tena
     assert send("cy").question is not None
 
 
-def test_objection_with_a_note_of_several_lines_is_imported_unasked(tenant: Tenant) -> None:
-    content = 'external_id,Notes,Date\n1001,"Called\n2 times, angry\nMoved to 12 Mill Road",2027-01-04\n'
-
+@pytest.mark.parametrize(
+    "content",
+    [
+        'external_id,Notes,Date\n1001,"Called\n2 times, angry\nMoved to 12 Mill Road",2027-01-04\n',
+        'Notes,external_id,Reason,Date\nnone,1001,"Called\nTwice",2027-01-04\n',
+    ],
+)
+def test_objection_with_a_note_of_several_lines_is_imported_unasked(tenant: Tenant, content: str) -> None:
     assert "1 added" in import_text(tenant, content, command="import_objections")
 
 
