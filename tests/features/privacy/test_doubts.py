@@ -216,6 +216,16 @@ def test_near_contact_stays_out_after_a_move_while_it_keeps_its_name(letter_shop
     assert receive(letter_shop) == sent
 
 
+@pytest.mark.parametrize(("name", "sent"), [("Annie,Adler", {"bo"}), ("Cy,Cole", {"ann", "bo"})])
+def test_near_contact_that_returns_at_another_address_stays_out_under_its_name(letter_shop, name, sent):
+    upload(letter_shop, POSTAL, ANN.replace(",Ann,", ",Annie,"), BO)
+    record_over_rest(letter_shop, **LETTER)
+    delete(letter_shop.tenant, "ann")
+    update(letter_shop, POSTAL, f"ann,{name},8 Pine Drive,94110")
+
+    assert receive(letter_shop) == sent
+
+
 def test_near_contact_that_moves_is_sent_if_the_writer_was_found(letter_shop):
     upload(letter_shop, POSTAL, ANN, ANN.replace("ann,Ann,", "niece,Annie,"), BO)
     record_over_rest(letter_shop, **LETTER)
