@@ -115,16 +115,19 @@ def mailer_options(url: str) -> dict[str, Any]:
     """Return an entry of Django's MAILERS setting for `scheme://user:password@host:port`."""
     try:
         parts = urlsplit(url)
-        host = encode_domain(parts.hostname or "")
         port = parts.port
     except ValueError:  # Its message may quote the password.
         raise _explain_format("scheme://user:password@host:port, with a number as the port") from None
     if parts.scheme not in MAIL_PORTS:
         raise ValueError("use smtps:// or smtp+ssl:// (TLS), smtp+tls:// (STARTTLS) or smtp:// (unencrypted)")
-    if not host or parts.path.strip("/") or parts.query or parts.fragment:
+    if not parts.hostname or parts.path.strip("/") or parts.query or parts.fragment:
         raise _explain_format("scheme://user:password@host:port, without a path or options")
     if parts.scheme == "smtp" and parts.password and get_host(url) not in LOOPBACK_HOSTS:
         raise ValueError("smtp:// would send the password unencrypted; use smtps:// or smtp+tls://")
+    try:
+        host = encode_domain(parts.hostname)
+    except UnicodeError:  # Its message may quote the password.
+        raise _explain_format("a valid host name") from None
     return {
         "BACKEND": "exports.compat.smtp_backend.Backend",
         "OPTIONS": {
