@@ -14,7 +14,7 @@ from exports.choices import DateOrder, FieldType
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import find_emails
 from exports.contacts.normalization import normalize_country, normalize_date
-from exports.contacts.phones import find_phones, list_national_numbers
+from exports.contacts.phones import find_phones, keep_digits, list_national_numbers
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
@@ -33,7 +33,8 @@ from exports.imports.reading.phone_columns import (
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, count_digits, is_unnamed
 from exports.imports.report import Report
-from exports.models import Contact, ContactImport, ImportStatus
+from exports.imports.row_fingerprints import mask_times
+from exports.models import Contact, ContactImport, ImportStatus, ImportTarget
 from exports.models.import_fields import Risk
 from exports.privacy.subjects import Subject
 
@@ -57,6 +58,7 @@ _COMPACT_TIME: Final = re.compile(r"1[2-9]\d{8}(\d{3})?|(19|20)\d\d[01]\d[0-3]\d
 """A Unix time, or a date without separators. Some phone numbers look the same."""
 _NUMBERED: Final = re.compile(r"(^|\s)\d")
 """A house number or a postal code, unlike a header such as `Address1`."""
+_LIKE_EMAIL: Final = re.compile(r"@|\w\.[^\W\d]{2}")
 _SAMPLED_CONTACTS: Final = 1_000
 _CELL_SEPARATOR: Final = "; "
 
@@ -179,7 +181,7 @@ class IdentifierImporter(Importer):
             batch = list(zip(read.lines, subjects, strict=True))
             if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
-            batch = _keep_literal(batch, report)
+            batch = _keep_literal(batch, report, is_list=self.record.target == ImportTarget.LIST)
             if len(indexes_by_part["phone"]) > 1:
                 self._check_each_phone(batch, report)
             if phones and "" in country_codes:
@@ -308,14 +310,14 @@ def phone_lacks_country(row: Subject) -> bool:
     return not row.country and any(map(list_national_numbers, row.phone.split(_CELL_SEPARATOR)))
 
 
-def quote_person(row: Subject) -> str:
-    """Return the content of an unusable row for `Report.reject()`. A placeholder such as "unknown" is about nobody."""
+def quote_person(row: Subject) -> list[str]:
+    """Return a row's cells for `Report.reject()`, or none if they are about nobody, like "unknown" or a date."""
+    digits = keep_digits(mask_times(row.phone)).lstrip("0")
     # A number that only lacks its country is a risk of its own.
-    has_phone = count_digits(row.phone) >= MIN_PHONE_DIGITS and not phone_lacks_country(row)
-    has_email = "@" in row.email or "." in row.email
-    if has_phone or has_email or row.external_id or any(row.details):
-        return repr([row.external_id, row.email, row.phone, *row.details])
-    return ""
+    has_phone = len(digits) >= MIN_PHONE_DIGITS and not phone_lacks_country(row)
+    if has_phone or _LIKE_EMAIL.search(row.email) or row.external_id or any(row.details):
+        return [row.external_id, row.email, row.phone, *row.details]
+    return []
 
 
 def describe_invalid_phone(row: Subject) -> str:
@@ -456,8 +458,11 @@ def _read_column(rows: Sequence[list[str]], index: int) -> list[str]:
     return ["" if text in FALSE_MARKERS else text for text in texts]  # No part of a person's details is yes or no.
 
 
-def _keep_literal(batch: list[tuple[int, Subject]], report: Report) -> list[tuple[int, Subject]]:
-    """Report and remove the values that stand for many people, or for someone who cannot be told."""
+def _keep_literal(batch: list[tuple[int, Subject]], report: Report, *, is_list: bool) -> list[tuple[int, Subject]]:
+    """Report and remove the values that stand for many people, or for someone who cannot be told.
+
+    The rest of an objection's row can still find its person. On a list, each value is an entry of its own.
+    """
     rows = dict(batch)
     for part, pattern in _NOT_LITERAL.items():
         texts = {line: getattr(row, part) for line, row in rows.items()}
@@ -470,10 +475,13 @@ def _keep_literal(batch: list[tuple[int, Subject]], report: Report) -> list[tupl
             kept = _CELL_SEPARATOR.join(filterfalse(pattern.search, text.split(_CELL_SEPARATOR)))
             change: dict[str, Any] = {part: kept}
             rows[line] = rows[line]._replace(**change)
+            cells = [text, *rows[line].details]
             if any(getattr(rows[line], other) for other in IDENTIFYING_PARTS):
                 report.remark(line, f"Ignored a value: {reason}.")
+                if is_list or not quote_person(rows[line]):
+                    report.lose(line, cells)
             else:
-                report.reject(line, reason, text)
+                report.reject(line, reason, cells)
                 del rows[line]
     return list(rows.items())
 
@@ -482,5 +490,5 @@ def _accept_text(line: int, row: Subject, report: Report) -> bool:
     cells = [getattr(row, part) for part in ROW_PARTS]
     is_text = is_readable("".join(cells))
     if not is_text:
-        report.reject(line, describe_unreadable(cells), repr(cells))
+        report.reject(line, describe_unreadable(cells), cells)
     return is_text

@@ -172,7 +172,7 @@ class ListFileImporter(IdentifierImporter, ListImporter):
     def delete_row(self, line: int, row: Subject, report: Report) -> None:
         kind = ListKind(self._list.kind)
         if kind.is_postal:  # several people's entries can have a hash in common
-            report.reject(line, "a postal address cannot be deleted by itself; replace the list instead", content="")
+            report.reject(line, "a postal address cannot be deleted by itself; replace the list instead", cells=())
             return
 
         self._entries.remove(_hash_row(row, kind, self._hasher).hashes)

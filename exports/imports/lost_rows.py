@@ -1,5 +1,6 @@
 """Notices unusable rows that may have asked for someone to be left out."""
 
+from collections import Counter
 from collections.abc import Iterator
 from typing import Final
 
@@ -9,22 +10,37 @@ from exports.imports.report import Report, format_lines
 from exports.models import ContactImport
 from exports.models.import_fields import Risk
 
+MAX_REMEMBERED_ROWS: Final = 1_000
+"""More rows than these are remembered only as a whole."""
 _MAX_NAMED_RUNS: Final = 5
 
 
 def check_lost_rows(record: ContactImport, report: Report, effect: str) -> Iterator[Risk]:
-    """Yield a risk with the sentence `effect`, unless an import from the same source has gone without the same rows.
+    """Yield a risk with the sentence `effect`, unless an import from the same source has gone without all these rows.
 
     A register can keep a row that nobody here may correct, which must not hold exports every night.
     """
     if not report.lost_rows:
         return
-    # The digest is keyed, so that it cannot be traced to a person.
-    digest = get_hasher(record.tenant_id).hash_id(str(sum(set(report.lost_rows.values()))))
-    if find_completed(record).filter(risks__contains=[{"lost_rows": digest}]).exists():
+    digests = _hash_rows(record, report)
+    if find_completed(record).filter(risks__contains=[{"lost_rows": digests}]).exists():
         return
+
     lines = format_lines(sorted(report.lost_rows), _MAX_NAMED_RUNS)
     summary = f"Rows that cannot be used: {len(report.lost_rows):,} ({lines})."
-    yield Risk(
-        summary, f"{effect} Correct them if you can. Once confirmed, the same rows are accepted.", lost_rows=digest
-    )
+    advice = "Correct them if you can. Once confirmed, the same rows are accepted."
+    yield Risk(summary, f"{effect} {advice}", lost_rows=digests)
+
+
+def _hash_rows(record: ContactImport, report: Report) -> tuple[int, ...]:
+    """Return digests that are keyed, so that they cannot be traced to a person."""
+    rows = list(report.lost_rows.values())
+    if len(rows) > MAX_REMEMBERED_ROWS:
+        rows = [sum(rows)]
+
+    hasher = get_hasher(record.tenant_id)
+    digests = []
+    for row, count in Counter(rows).items():
+        # Equal rows can be different people, as when a spreadsheet has rounded their IDs.
+        digests += [hasher.hash_id(f"{row} {nth}") for nth in range(count)]
+    return tuple(digests)

@@ -1,6 +1,7 @@
 """Imports a file of objections, which records one privacy request for each row."""
 
 import json
+from collections import defaultdict
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 from uuid import UUID
@@ -48,9 +49,9 @@ WHERE external_id IS NOT NULL AND id IN (
 
 class _Objection(NamedTuple):
     line: int
-    row: Subject
+    written: Subject
     subject: Subject
-    """The usable values of `row`."""
+    """The usable values of `written`."""
 
 
 class ObjectionImporter(IdentifierImporter):
@@ -121,17 +122,19 @@ class ObjectionImporter(IdentifierImporter):
         """Record a request for each row that has none yet. Its ID is derived from the row, so repetitions find it."""
         tenant_id = self.record.tenant_id
         hasher = get_hasher(tenant_id)
-        new: dict[UUID, _Objection] = {}
-        for row in reversed(rows):  # The first of several equal rows gives the line.
-            row_hash = hasher.hash_id(_serialize(row.subject))
-            new[derive_id(tenant_id, str(row_hash))] = row
+        equal_rows = defaultdict(list)
+        for row in rows:
+            equal_rows[hasher.hash_id(_serialize(row.subject))].append(row)
+        # The first of several equal rows gives the line.
+        new = {derive_id(tenant_id, str(row_hash)): group[0] for row_hash, group in reversed(equal_rows.items())}
+        groups = {group[0].line: group for group in equal_rows.values()}
         active = _drop_active_and_renew_lifted(new)
         widened = {request_id for request_id, covered in active.items() if not covered.issuperset(self._purposes)}
         widened -= self._widened_ids
         self._widened_ids.update(widened)
         report.counts["changed"] += len(widened)
-        report.counts["unchanged"] += len(rows) - len(new) - len(widened)
 
+        rejected = 0
         added_lines: dict[UUID, int] = {}
         while new:
             requests = [(self._make_request(request_id, row.line), row.subject) for request_id, row in new.items()]
@@ -143,11 +146,15 @@ class ObjectionImporter(IdentifierImporter):
                     report.remark(line, f"Ignored a value: {error.reason}.")
                     new[request_id] = _Objection(line, written, _drop_value(subject, error.value, hasher))
                 elif error:
-                    report.reject(line, str(error).removesuffix("."), quote_person(written))
+                    # Rows that differ only in their invalid values are equal, but may be different people.
+                    for row in groups[line]:
+                        report.reject(row.line, str(error).removesuffix("."), quote_person(row.written))
+                    rejected += len(groups[line])
                 else:
                     added_lines[request_id] = line
 
         report.counts["added"] += len(added_lines)
+        report.counts["unchanged"] += len(rows) - len(added_lines) - len(widened) - rejected
         _report_doubts(added_lines, report)
 
     def _make_request(self, request_id: UUID, line: int) -> PrivacyRequest:

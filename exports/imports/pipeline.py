@@ -268,11 +268,13 @@ class Pipeline:
             external_id = self._plan.read_id(cells[self._plan.id_index])
             imported_cells = self._plan.get_cells(cells)
             if external_id is None:
-                self._report.reject(line, "the ID is missing or malformed", content="")  # No contact has it.
+                # No contact has such an ID, but one that cannot be read may be anyone's.
+                lost = () if is_readable(cells[self._plan.id_index]) else imported_cells
+                self._report.reject(line, "the ID is missing or malformed", lost)
             elif is_rounded(external_id):
-                self._report.reject(line, ROUNDED_ID, record)
+                self._report.reject(line, ROUNDED_ID, imported_cells)
             elif not is_readable("".join(imported_cells)):
-                self._report.reject(line, describe_unreadable(imported_cells), record)
+                self._report.reject(line, describe_unreadable(imported_cells), imported_cells)
                 unreadable_ids.append(external_id)
             elif earlier := rows.get(external_id, previous_rows.get(external_id)):
                 self._skip_duplicate(line, is_identical=earlier.row_hash == row_hash)

@@ -15,6 +15,7 @@ from exports.choices import DateOrder
 from exports.contacts.matching.identifiers import Hasher
 from exports.import_settings import ImportSettings
 from exports.imports.reading.tables import Table
+from exports.imports.row_fingerprints import fingerprint_row
 from exports.models.import_fields import ColumnSummary, Effect, ProblemKind, Risk, RowProblem
 
 COUNTS: Final = ("added", "changed", "unchanged", "deleted", "invalid", "skipped", "unreadable")
@@ -90,7 +91,7 @@ class Report:
     first_unreadable: tuple[int, str] | None = None
     """The line and the message of the first row that was rejected."""
     lost_rows: dict[int, int] = field(default_factory=dict)
-    """A digest of each rejected row that may be about someone, by its line."""
+    """The fingerprints of the rows that were passed to `lose()`, by their lines."""
     _lines: defaultdict[tuple[ProblemKind, str], list[int]] = field(default_factory=lambda: defaultdict(list))
     _replaced: int = 0
 
@@ -114,17 +115,21 @@ class Report:
         self.counts["skipped"] += 1
         self._add(line, "skipped", f"{SKIPPED}{reason}.")
 
-    def reject(self, line: int, reason: str, content: str, *, lacks_country: bool = False) -> None:
+    def reject(self, line: int, reason: str, cells: Sequence[str], *, lacks_country: bool = False) -> None:
         """Record a row that is skipped because it is unreadable. A full import may then delete its contact.
 
-        `content` is the row's text, or empty if nobody can be exported for lack of this row.
+        Give no `cells` if nobody can be exported for lack of this row.
         """
-        if content:
-            self.lost_rows[line] = xxh3_128_intdigest(content.encode(errors="surrogatepass"))
+        if cells:
+            self.lose(line, cells)
         self.counts.update(("skipped", "unreadable"))
         message = f"Unreadable: {reason}."
         self.first_unreadable = min(self.first_unreadable or (line, message), (line, message))
         self._add(line, "unreadable", message, lacks_country=lacks_country)
+
+    def lose(self, line: int, cells: Sequence[str]) -> None:
+        """Record that someone may be exported because these cells are not imported."""
+        self.lost_rows[line] = fingerprint_row(cells)
 
     def remark(self, line: int, message: str, *, lacks_country: bool = False) -> None:
         self._add(line, "remark", message, lacks_country=lacks_country)

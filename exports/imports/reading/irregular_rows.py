@@ -21,7 +21,7 @@ class RowLog(Protocol):
     def skip(self, line: int, reason: str) -> None:
         """Record a row that holds no record, such as a title."""
 
-    def reject(self, line: int, reason: str, content: str) -> None:
+    def reject(self, line: int, reason: str, cells: Sequence[str]) -> None:
         """Record a row that may hold a record, but cannot be read."""
 
     def remark(self, line: int, message: str) -> None:
@@ -156,7 +156,7 @@ class RowRepair:
             is_second_half = len(cells) > 1 and self._previous_width + len(cells) == self._width + 1
             if is_second_half and result.lines[-1:] == [line - 1]:
                 self._withdraw(result, self._previous_width)
-            self._reject(line, len(cells), SEPARATOR.join(cells))
+            self._reject(line, len(cells), cells)
 
     def _is_continuation(self, cells: list[str], record_above: str) -> bool:
         """Return whether a row only lists more values for the row above, as Odoo and Shopify write them."""
@@ -177,7 +177,7 @@ class RowRepair:
         above = result.records[-1].split(SEPARATOR)
         indexes = [index for index in self._tag_indexes if cells[index].strip()]
         if any(len(above[index]) > MAX_LINE_LENGTH for index in indexes):
-            self._log.reject(line, "the row above has too many tags", SEPARATOR.join(above + cells))
+            self._log.reject(line, "the row above has too many tags", above + cells)
             return
         for index in indexes:
             above[index] = self._tag_separator.join(filter(None, (above[index], cells[index])))
@@ -203,10 +203,10 @@ class RowRepair:
     def _withdraw(self, result: Batch, width: int) -> None:
         """Reject the last row of `result`, which was accepted as a short row."""
         self._counts[_SHORT] -= 1
-        self._reject(result.lines.pop(), width, result.records.pop())
+        self._reject(result.lines.pop(), width, result.records.pop().split(SEPARATOR))
 
-    def _reject(self, line: int, width: int, record: str) -> None:
-        self._log.reject(line, f"expected {self._width} cells, found {width}", record)
+    def _reject(self, line: int, width: int, cells: Sequence[str]) -> None:
+        self._log.reject(line, f"expected {self._width} cells, found {width}", cells)
 
     def _count(self, text: str, line: int) -> None:
         if not self._counts[text]:

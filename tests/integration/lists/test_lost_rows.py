@@ -29,10 +29,10 @@ def write(kind, *rows, strangers=30):
     return "\n".join([header, first, *rows, *others, ""])
 
 
-def run(tenant, content, command, *arguments):
+def run(tenant, content, command, *arguments, name="file.csv"):
     """Run an import command, and return why it waits, or an empty string."""
     try:
-        import_text(tenant, content, *arguments, command=command)
+        import_text(tenant, content, *arguments, name=name, command=command)
     except CommandError as error:
         if error.returncode != 3:
             raise
@@ -65,7 +65,68 @@ def test_unusable_row_waits_once_and_another_waits_again(tenant, command, kind, 
 
 
 @pytest.mark.parametrize("command", COMMANDS, ids=" ".join)
-@pytest.mark.parametrize(("kind", "row"), [("phone", "unknown"), ("phone", "0"), ("email", "none"), ("id", ",asked")])
+@pytest.mark.parametrize(
+    ("kind", "rows"),
+    [
+        ("email", ["none", "bob(at)example.org", "cy(at)example.org"]),
+        ("id", [",asked", "8.1E+12,asked", "8.1E+12,asked"]),
+    ],
+)
+def test_confirmation_covers_fewer_rows_but_no_further_one(tenant, command, kind, rows):
+    ListFactory.create(tenant=tenant, name="Stop", kind=kind)
+    assert "used: 1 (line 4)." in run(tenant, write(kind, *rows[:2]), *command)
+    run(tenant, write(kind, *rows[:2]), *command, "--confirm")
+
+    assert "used: 2 (lines 4\N{EN DASH}5)." in run(tenant, write(kind, *rows), *command)
+    run(tenant, write(kind, *rows), *command, "--confirm")
+
+    assert run(tenant, write(kind, rows[2]), *command) == ""
+    assert ContactImport.objects.filter(unreadable=3).count() == 2
+
+
+def test_trailer_is_confirmed_once_although_its_date_and_count_change(tenant):
+    ListFactory.create(tenant=tenant, name="Stop", kind="id")
+    assert run(tenant, write("id") + "TRAILER,20270107,30\n", *COMMANDS[0])
+    run(tenant, write("id") + "TRAILER,20270107,30\n", *COMMANDS[0], "--confirm")
+
+    assert run(tenant, write("id", strangers=31) + "TRAILER,20270108,31\n", *COMMANDS[0]) == ""
+
+
+@pytest.mark.parametrize("command", COMMANDS, ids=" ".join)
+def test_wildcard_beside_a_placeholder_waits(tenant, command):
+    ListFactory.create(tenant=tenant, name="Stop", kind="phone")
+    content = "phone,mobile\n+49 30 222*,n/a\n" + "".join(f"+49 30 99999{number},\n" for number in range(10, 40))
+
+    assert "used: 1 (line 2)." in run(tenant, content, *command)
+
+
+def test_malformed_json_line_always_waits(tenant):
+    mark_opt_out(add_field(tenant.id, "no_mail", "No mail", "boolean"), "true", ALL_PURPOSES)
+    content = '{"external_id": "1", "no_mail": false}\n{"external_id": "2", "no_mail": true,}\n'
+    run(tenant, content, "import_contacts", "--confirm", name="crm.jsonl")
+
+    assert "used: 1 (line 2)." in run(tenant, content.replace('"2"', '"3"'), "import_contacts", name="crm.jsonl")
+
+
+def test_many_rows_are_remembered_as_a_whole(tenant, monkeypatch):
+    monkeypatch.setattr("exports.imports.lost_rows.MAX_REMEMBERED_ROWS", 1)
+    run(tenant, write("email", "@a.example", "@b.example"), "import_objections", "--confirm")
+
+    assert run(tenant, write("email", "@b.example", "@a.example"), "import_objections") == ""
+    assert "used: 2" in run(tenant, write("email", "@a.example", "@c.example"), "import_objections")
+
+
+@pytest.mark.parametrize("command", COMMANDS, ids=" ".join)
+@pytest.mark.parametrize(
+    ("kind", "row"),
+    [
+        ("phone", "unknown"),
+        ("phone", "00000 000000"),
+        ("phone", "Stand: 08.01.2027"),
+        ("email", "n.a."),
+        ("id", ",asked"),
+    ],
+)
 def test_row_about_nobody_does_not_wait(tenant, command, kind, row):
     ListFactory.create(tenant=tenant, name="Stop", kind=kind)
 

@@ -1,0 +1,33 @@
+"""Recognizes an unusable row in a source's later files, although its dates may have changed."""
+
+import re
+import secrets
+from collections.abc import Sequence
+from typing import Final
+
+from xxhash import xxh3_128_intdigest
+
+from exports.contacts.values import is_readable
+
+_TIME: Final = re.compile(
+    r"(?<![\d+.-])(20\d\d-[01]\d-[0-3]\d|20\d\d[01]\d[0-3]\d|[0-3]?\d[./][0-3]?\d[./]20\d\d)"
+    r"([ T]\d\d?:\d\d(:\d\d(\.\d+)?)?)?(?![\d*])"
+)
+_TRAILER: Final = re.compile(r"(\D+[\0\s,;|])\d+(\D*)")
+"""A row with no number but a count, once its date is gone, as in `TRAILER,20270108,40`."""
+
+
+def mask_times(text: str) -> str:
+    return _TIME.sub("date", text)
+
+
+def fingerprint_row(cells: Sequence[str]) -> int:
+    """Return a number that is the same for a row's repetitions. It is random if nothing of the row can be read."""
+    written = "\0".join(cells)
+    if not (is_readable(written) or any(map(str.isalnum, written))):
+        return secrets.randbits(128)
+
+    text = mask_times(written)
+    if text != written and (trailer := _TRAILER.fullmatch(text)):
+        text = "".join(trailer.groups())
+    return xxh3_128_intdigest(text.encode(errors="surrogatepass"))
