@@ -13,8 +13,8 @@ _TIME: Final = re.compile(
     r"(?<![\d+.-])(20\d\d-[01]\d-[0-3]\d|20\d\d[01]\d[0-3]\d|[0-3]?\d[./][0-3]?\d[./]20\d\d)"
     r"([ T]\d\d?:\d\d(:\d\d(\.\d+)?)?)?(?![\d*])"
 )
-_TRAILER: Final = re.compile(r"(\D+[\0\s,;|])\d+(\D*)")
-"""A row with no number but a count, once its date is gone, as in `TRAILER,20270108,40`."""
+_TRAILER: Final = re.compile(r"\W*+([^\W\d]++)[\0\s,;|]++\d++[\0\s,;|]*+")
+"""A word and a count, which is what `TRAILER,20270108,40` leaves without its date."""
 
 
 def mask_times(text: str) -> str:
@@ -28,6 +28,6 @@ def fingerprint_row(cells: Sequence[str]) -> int:
         return secrets.randbits(128)
 
     text = mask_times(written)
-    if text != written and (trailer := _TRAILER.fullmatch(text)):
-        text = "".join(trailer.groups())
+    if text != written and (trailer := _TRAILER.fullmatch(_TIME.sub("", written))):
+        text = trailer[1]
     return xxh3_128_intdigest(text.encode(errors="surrogatepass"))

@@ -50,6 +50,7 @@ def run(tenant, content, command, *arguments, name="file.csv"):
         ("email", "bob(at)example.org", "cy(at)example.org"),
         ("id", "8.1E+12,asked", "8.2E+12,asked"),
         ("id", "bob,asked,twice", "cy,asked,twice"),
+        ("id", "2027-01-08,1001,asked", "2027-01-08,1002,asked"),
         ("name_postal", "Bob Öst,,", "Cy Lang,,"),
     ],
 )
