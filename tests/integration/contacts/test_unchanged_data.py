@@ -244,6 +244,17 @@ def test_new_role_changes_the_keys_of_the_same_values(tenant: Tenant) -> None:
     assert contacts["1"]["full_name_hash"] == contacts["2"]["full_name_hash"]
 
 
+def test_new_default_country_gives_keys_to_the_numbers_of_an_invalid_cell(tenant: Tenant) -> None:
+    content = "id,phone\n1,030 1234567; 0171 7654321\n"
+    import_text(tenant, content, "--default-country=AT")
+
+    import_text(tenant, f"{content}2,+49 30 1234567; +49 171 7654321\n", "--default-country=DE")
+
+    contacts = read_contacts(tenant)
+    assert len(contacts["2"]["phone_hashes"]) == 2
+    assert set(contacts["1"]["phone_hashes"]) >= set(contacts["2"]["phone_hashes"])
+
+
 def test_text_field_with_words_can_become_a_phone_field(tenant: Tenant) -> None:
     import_text(tenant, "id,phone,company\n1,+44 20 7946 0958,ask her\n2,,+44 20 7946 0958\n")
 
