@@ -255,7 +255,7 @@ class IdentifierImporter(Importer):
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
             report.risks.append(Risk(f"{count:,} of {total:,} rows cannot be used.", "They would not be imported."))
         else:
-            report.further_risks += check_lost_rows(self.record, report, "The people in them can still be sent.")
+            report.further_risks += check_lost_rows(self.record, report, "Exports would not leave their people out.")
 
     def _suggest_country(self) -> str:
         """Return the country of the last import that had the same target, or else the one that contacts are in."""

@@ -28,8 +28,7 @@ def check_lost_rows(record: ContactImport, report: Report, effect: str) -> Itera
 
     lines = format_lines(sorted(report.lost_rows), _MAX_NAMED_RUNS)
     summary = f"Rows that cannot be used: {len(report.lost_rows):,} ({lines})."
-    advice = "Correct them if you can. Once confirmed, the same rows are accepted."
-    yield Risk(summary, f"{effect} {advice}", lost_rows=digests)
+    yield Risk(summary, f"{effect} Correct the file if you can.", lost_rows=digests)
 
 
 def _hash_rows(record: ContactImport, report: Report) -> tuple[int, ...]:
