@@ -12,7 +12,7 @@ from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.import_settings import ImportSettings
 from exports.imports.earlier_mappings import MappingHistory
-from exports.imports.field_uses import FieldUse, describe_uses, group_field_uses
+from exports.imports.field_uses import FieldUse, describe_uses, group_field_uses, may_hold_opt_outs
 from exports.imports.opt_out_labels import suggest_opt_out_value, suggest_postal_opt_out
 from exports.imports.reading.aliases import simplify
 from exports.imports.repeats import find_repeated
@@ -119,7 +119,7 @@ def check_disputed_columns(history: MappingHistory, settings: ImportSettings) ->
     risks = []
     for dispute in disputes:
         field = fields.get(dispute.key)
-        if field and (field.opt_out_value or uses[field.key]):
+        if field and may_hold_opt_outs(field, uses[field.key]):
             risks.append(_write_question(history, settings, dispute, fields, uses[field.key]))
     return risks
 

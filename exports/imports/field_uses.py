@@ -10,7 +10,7 @@ from exports.contacts.fields import get_fields
 from exports.contracts.versions import read_contract
 from exports.files.opt_outs import list_opt_out_conditions
 from exports.files.selections import list_valid_conditions
-from exports.models import Destination, Schedule
+from exports.models import ContactField, Destination, Schedule
 
 
 class FieldUse(NamedTuple):
@@ -42,6 +42,11 @@ def group_field_uses(tenant_id: UUID) -> defaultdict[str, list[FieldUse]]:
     for use in list_field_uses(tenant_id):
         uses[use.condition.field].append(use)
     return uses
+
+
+def may_hold_opt_outs(field: ContactField, uses: Collection[FieldUse]) -> bool:
+    """Return whether a field is marked as an opt-out, or is tested by a condition, as one of its `uses`."""
+    return bool(field.opt_out_value or uses)
 
 
 def describe_uses(uses: Collection[FieldUse], subject: str = "this field") -> str:
