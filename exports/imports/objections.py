@@ -122,12 +122,13 @@ class ObjectionImporter(IdentifierImporter):
         """Record a request for each row that has none yet. Its ID is derived from the row, so repetitions find it."""
         tenant_id = self.record.tenant_id
         hasher = get_hasher(tenant_id)
-        equal_rows = defaultdict(list)
+        new: dict[UUID, _Objection] = {}
+        groups = defaultdict(list)  # Equal rows, by the line of the first, which stands for them.
         for row in rows:
-            equal_rows[hasher.hash_id(_serialize(row.subject))].append(row)
-        # The first of several equal rows gives the line.
-        new = {derive_id(tenant_id, str(row_hash)): group[0] for row_hash, group in reversed(equal_rows.items())}
-        groups = {group[0].line: group for group in equal_rows.values()}
+            row_hash = hasher.hash_id(_serialize(row.subject))
+            first = new.setdefault(derive_id(tenant_id, str(row_hash)), row)
+            groups[first.line].append(row)
+        new = dict(reversed(new.items()))
         active = _drop_active_and_renew_lifted(new)
         widened = {request_id for request_id, covered in active.items() if not covered.issuperset(self._purposes)}
         widened -= self._widened_ids
