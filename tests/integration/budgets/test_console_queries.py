@@ -250,7 +250,9 @@ def add_organization() -> None:
     """Add an organization with a healthy partner, and one in each of STATES."""
     tenant = TenantFactory.create(contacts=1)
     UserFactory.create(tenants=[tenant], role="Export operators")
-    ExportFactory.create(destination=DestinationFactory.create(tenant=tenant, approved=True), completed=True)
+    # The overview saves a query if one of the first partners by name has had a delivery, and other names are random.
+    healthy = DestinationFactory.create(tenant=tenant, name=f"Active partner of {tenant.name}", approved=True)
+    ExportFactory.create(destination=healthy, completed=True)
     for state in STATES:
         state.create(DestinationFactory.create(tenant=tenant, approved=True))
 
