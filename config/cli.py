@@ -2,6 +2,7 @@
 
 import atexit
 import gc
+import io
 import os
 import sys
 from traceback import print_exc
@@ -164,6 +165,8 @@ def report_uncaught(kind: type[BaseException], error: BaseException, traceback: 
 def main() -> None:
     """Run the command. Invalid settings, missing packages, outages and Ctrl-C are reported without a traceback."""
     sys.excepthook = report_uncaught
+    if isinstance(sys.stdout, io.TextIOWrapper):
+        sys.stdout.reconfigure(encoding="utf-8")  # A narrower locale would fail the report of work that is done.
     atexit.register(gc.freeze)  # Skips the final garbage collection, which takes longer than most commands.
     command = sys.argv[1] if len(sys.argv) > 1 else "help"
     if command == "test":  # Django's runner would find no tests, and report success.
