@@ -37,6 +37,7 @@ def fill(shop, content, *arguments):
         ("phone", "+441134960002", ("ID,Notes", "ann,\u202a+44\u00a0113 496\u20110002\u202c", "bo,none")),
         ("phone", "+36301234567", ("ID,Notes", "ann,06 30 123 4567", "bo,06 30 123 4568")),
         ("phone", "+27111234567", ("ID,Notes", "ann,011 123 4567", "bo,011 123 4568")),
+        ("phone", "+441134960002", ("ID,Notes", "ann,07700 900123 | 0113 496 0002", "bo,07700 900124 | 0113 496 0003")),
         ("email", "ann@example.org", ("ID,Notes", "ann,ANN@example.org", "bo,bo@example.org")),
     ],
 )

@@ -84,6 +84,11 @@ def has_her_email_as_text(shop):
     return {"email": "ann@example.org"}
 
 
+def has_several_emails_as_text(shop):
+    upload(shop, "ID,Notes", "ann,ann@work.example;Ann@example.org", "bo,bo@example.org;bo@work.example")
+    return {"email": "ann@example.org"}
+
+
 DOUBTS = {
     has_moved: "May have moved",
     has_changed_her_email: "Once had the email address",
@@ -93,6 +98,7 @@ DOUBTS = {
     has_an_inherited_country: "the number without its country",
     has_her_number_as_text: "in a text field",
     has_her_email_as_text: "in a text field",
+    has_several_emails_as_text: "in a text field",
 }
 
 

@@ -16,12 +16,38 @@ from exports.contacts.phones import find_written_numbers, list_national_forms, s
     ],
 )
 def test_whole_value_is_a_mention(text):
-    assert list_mentions([None, "", text]) == [text]
+    assert [mention.strip() for mention in list_mentions([None, "", text])] == [text.strip()]
+
+
+@pytest.mark.parametrize("separator", [";", "; ", ",", ", ", " | ", "\r\n"])
+@pytest.mark.parametrize("end", ["", ";"])
+def test_each_of_several_values_is_a_mention(separator, end):
+    values = ["ann@example.org", "a.adler@work.example", "+44 113 496 0002", "030 / 123456", "ann@home.example"]
+
+    assert [text.strip() for text in list_mentions([separator.join(values) + end])] == values
+
+
+@pytest.mark.parametrize(
+    ("first", "separator", "second"),
+    [
+        ("ann@example.org", " ", "ann@work.example"),
+        ("+44 113 496 0002", " / ", "+44 113 496 0003"),
+        ("+441134960002", ";", "ann@example.org"),  # As a whole, this could be one address.
+    ],
+)
+def test_two_values_are_told_apart(first, separator, second):
+    assert list_mentions([first + separator + second]) == [first, second]
+
+
+@pytest.mark.parametrize(("count", "expected"), [(10, 10), (11, 0)])
+def test_distribution_list_is_no_mention(count, expected):
+    assert len(list_mentions(["".join(f"member{n}@example.org; " for n in range(count))])) == expected
 
 
 @pytest.mark.parametrize(
     "text",
     [
+        *("ann@example.org, who referred him", "05.12.2019; 06.12.2019", "12 345 678,90", "52.520008, 13.404954"),
         *("Ask ann@example.org", "@ann", "Call 0113 496 0002", "01134960002", "2025550123", "0030123456"),
         *("05.12.2019", "05/12/2019", "5 12 2019", "2019-12-05", "05.12.2019 10:30", "06457-7792", "0.123456789"),
         *("2019 05 12", "2019/05/12", "2019-2020", "12 Mill Road"),
