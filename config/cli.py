@@ -166,7 +166,8 @@ def main() -> None:
     """Run the command. Invalid settings, missing packages, outages and Ctrl-C are reported without a traceback."""
     sys.excepthook = report_uncaught
     if isinstance(sys.stdout, io.TextIOWrapper):
-        sys.stdout.reconfigure(encoding="utf-8")  # A narrower locale would fail the report of work that is done.
+        # A narrower locale, or a path that is not UTF-8, would fail the report of work that is done.
+        sys.stdout.reconfigure(encoding="utf-8", errors="surrogateescape")
     atexit.register(gc.freeze)  # Skips the final garbage collection, which takes longer than most commands.
     command = sys.argv[1] if len(sys.argv) > 1 else "help"
     if command == "test":  # Django's runner would find no tests, and report success.

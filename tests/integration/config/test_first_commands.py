@@ -85,11 +85,11 @@ def test_traceback_option_shows_everything_and_keeps_the_status(environments: di
 
 def test_command_prints_any_text_whatever_the_locale_is(environments):
     ascii_locale = {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
-    command = ("manage.py", "shell", "--no-imports", "-c", r"print('K\xf6ln')")
+    command = ("manage.py", "shell", "--no-imports", "-c", r"print('K\xf6ln', 'K\udcc3\udcb6ln')")  # a path's bytes
 
     result = run_python(environments["working"] | ascii_locale, *command)
 
-    assert (result.returncode, result.stdout) == (0, "Köln\n"), result.stderr
+    assert (result.returncode, result.stdout) == (0, "Köln Köln\n"), result.stderr
 
 
 def test_runserver_says_once_what_it_does_not_run(environments: dict[str, dict[str, str]], tmp_path: Path) -> None:
