@@ -310,11 +310,11 @@ def phone_lacks_country(row: Subject) -> bool:
     return not row.country and any(map(list_national_numbers, row.phone.split(_CELL_SEPARATOR)))
 
 
-def quote_person(row: Subject) -> list[str]:
+def list_identifying_cells(row: Subject) -> list[str]:
     """Return a row's cells for `Report.reject()`, or none if they are about nobody, like "unknown" or a date."""
     digits = keep_digits(mask_times(row.phone)).lstrip("0")
     # A number that only lacks its country is a risk of its own.
-    has_phone = len(digits) >= MIN_PHONE_DIGITS and not phone_lacks_country(row)
+    has_phone = is_rounded(row.phone) or (len(digits) >= MIN_PHONE_DIGITS and not phone_lacks_country(row))
     if has_phone or _LIKE_EMAIL.search(row.email) or row.external_id or any(row.details):
         return [row.external_id, row.email, row.phone, *row.details]
     return []
@@ -478,7 +478,7 @@ def _keep_literal(batch: list[tuple[int, Subject]], report: Report, *, is_list: 
             cells = [text, *rows[line].details]
             if any(getattr(rows[line], other) for other in IDENTIFYING_PARTS):
                 report.remark(line, f"Ignored a value: {reason}.")
-                if is_list or not quote_person(rows[line]):
+                if is_list or not list_identifying_cells(rows[line]):
                     report.lose(line, cells)
             else:
                 report.reject(line, reason, cells)

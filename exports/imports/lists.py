@@ -24,9 +24,9 @@ from exports.imports.age import renew_age
 from exports.imports.identifier_rows import (
     IdentifierImporter,
     describe_invalid_phone,
+    list_identifying_cells,
     list_phones,
     phone_lacks_country,
-    quote_person,
 )
 from exports.imports.importer import Importer
 from exports.imports.reading.tables import Table
@@ -162,10 +162,13 @@ class ListFileImporter(IdentifierImporter, ListImporter):
                     entries.add(entry, line)
                 elif row.phone:
                     report.reject(
-                        line, describe_invalid_phone(row), quote_person(row), lacks_country=phone_lacks_country(row)
+                        line,
+                        describe_invalid_phone(row),
+                        list_identifying_cells(row),
+                        lacks_country=phone_lacks_country(row),
                     )
                 else:
-                    report.reject(line, _UNUSABLE_ROWS[kind], quote_person(row))
+                    report.reject(line, _UNUSABLE_ROWS[kind], list_identifying_cells(row))
         self.check_rows(report)
         return report
 

@@ -40,6 +40,6 @@ def _hash_rows(record: ContactImport, report: Report) -> tuple[int, ...]:
     hasher = get_hasher(record.tenant_id)
     digests = []
     for row, count in Counter(rows).items():
-        # Equal rows can be different people, as when a spreadsheet has rounded their IDs.
+        # Equal rows can be different people, such as namesakes without an address.
         digests += [hasher.hash_id(f"{row} {nth}") for nth in range(count)]
     return tuple(digests)

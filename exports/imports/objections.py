@@ -15,9 +15,9 @@ from exports.imports.identifier_rows import (
     ROW_PARTS,
     IdentifierImporter,
     describe_invalid_phone,
+    list_identifying_cells,
     list_phones,
     phone_lacks_country,
-    quote_person,
 )
 from exports.imports.lease import Progress
 from exports.imports.reading.tables import Table
@@ -149,7 +149,7 @@ class ObjectionImporter(IdentifierImporter):
                 elif error:
                     # Rows that differ only in their invalid values are equal, but may be different people.
                     for row in groups[line]:
-                        report.reject(row.line, str(error).removesuffix("."), quote_person(row.written))
+                        report.reject(row.line, str(error).removesuffix("."), list_identifying_cells(row.written))
                     rejected += len(groups[line])
                 else:
                     added_lines[request_id] = line

@@ -4,6 +4,8 @@ import pytest
 from django.core.management import CommandError
 
 from exports.contacts.fields import add_field, mark_opt_out
+from exports.contacts.values import NO_RESULT
+from exports.imports.row_fingerprints import fingerprint_row
 from exports.models import ContactImport
 from exports.purposes import ALL_PURPOSES
 from tests.support.constants import ALIASES
@@ -48,7 +50,9 @@ def run(tenant, content, command, *arguments, name="file.csv"):
         ("phone", "+49 30 22222E2", "+49 30 33333E3"),
         ("email", "@example.com", "@example.net"),
         ("email", "bob(at)example.org", "cy(at)example.org"),
-        ("id", "8.1E+12,asked", "8.2E+12,asked"),
+        ("phone", "+45 20110315 20110316", "+45 20120429 20120430"),
+        ("id", "K20240115,asked,twice", "K20231207,asked,twice"),
+        ("id", "ADD,2027-01-07,1001", "ADD,2027-01-08,1002"),
         ("id", "bob,asked,twice", "cy,asked,twice"),
         ("id", "2027-01-08,1001,asked", "2027-01-08,1002,asked"),
         ("name_postal", "Bob Öst,,", "Cy Lang,,"),
@@ -70,7 +74,7 @@ def test_unusable_row_waits_once_and_another_waits_again(tenant, command, kind, 
     ("kind", "rows"),
     [
         ("email", ["none", "bob(at)example.org", "cy(at)example.org"]),
-        ("id", [",asked", "8.1E+12,asked", "8.1E+12,asked"]),
+        ("id", [",asked", "81*,asked", "81*,asked"]),
     ],
 )
 def test_confirmation_covers_fewer_rows_but_no_further_one(tenant, command, kind, rows):
@@ -99,6 +103,19 @@ def test_wildcard_beside_a_placeholder_waits(tenant, command):
     content = "phone,mobile\n+49 30 222*,n/a\n" + "".join(f"+49 30 99999{number},\n" for number in range(10, 40))
 
     assert "used: 1 (line 2)." in run(tenant, content, *command)
+
+
+@pytest.mark.parametrize("command", COMMANDS, ids=" ".join)
+@pytest.mark.parametrize(("kind", "row"), [("id", "8.1E+12,asked"), ("phone", "4.9E+11")])
+def test_rounded_value_waits_again_because_it_may_be_someone_elses(tenant, command, kind, row):
+    ListFactory.create(tenant=tenant, name="Stop", kind=kind)
+    run(tenant, write(kind, row), *command, "--confirm")
+
+    assert "used: 1 (line 3)." in run(tenant, write(kind, row, strangers=31), *command)
+
+
+def test_formula_without_a_result_is_not_recognized():
+    assert fingerprint_row([NO_RESULT, "asked"]) != fingerprint_row([NO_RESULT, "asked"])
 
 
 def test_malformed_json_line_always_waits(tenant):
