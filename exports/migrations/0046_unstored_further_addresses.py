@@ -9,8 +9,7 @@ WITH doubted AS (
     UPDATE contacts SET other_email_hashes = email_hashes
     WHERE external_id IS NOT NULL AND cardinality(email_hashes) > 1 AND EXISTS (
         SELECT FROM contact_fields f
-        WHERE f.tenant_id = contacts.tenant_id AND f.type = 'email' AND f.position > 1
-          AND contacts.originals[f.position] IS NOT NULL)
+        WHERE f.tenant_id = contacts.tenant_id AND f.type = 'email' AND f.position > 1)
     RETURNING tenant_id
 )
 UPDATE contact_stores SET hashed_revision = NULL WHERE tenant_id IN (SELECT tenant_id FROM doubted)

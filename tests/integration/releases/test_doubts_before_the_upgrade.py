@@ -43,8 +43,7 @@ WHERE external_id IN ('bob', 'cy')
 """
 ADD_ASSISTANTS = """
 WITH field AS (UPDATE contact_fields SET type = 'email' WHERE key = 'notes')
-UPDATE contacts SET originals[7] = 'first@work.example', normalized[7] = 'first@work.example',
-                    email_hashes = email_hashes || %(hashes)s::bigint[]
+UPDATE contacts SET originals[7] = %(stored)s, normalized[7] = %(stored)s, email_hashes = email_hashes || %(hashes)s::bigint[]
 WHERE external_id = 'ann'
 """
 LEFT_OUT = """
@@ -78,12 +77,13 @@ def test_single_requests_leave_out_their_doubts_and_registers_nobody_new(
         manage(database, "audit_exports", **dumps.SETTINGS)
 
 
-def test_unstored_address_from_a_further_field_erases_nobody_unasked(stack, admin_url, settings):
+@pytest.mark.parametrize("stored", ["first@work.example", None])
+def test_unstored_address_from_a_further_field_erases_nobody_unasked(stack, admin_url, settings, stored):
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "2.6.0.sql") as database:
         tenant_id = ContactStore.objects.get().tenant_id
         hashes = get_hasher(tenant_id).hash_emails("first@work.example second@work.example")
-        execute(ADD_ASSISTANTS, {"hashes": hashes})
+        execute(ADD_ASSISTANTS, {"hashes": hashes, "stored": stored})
 
         manage(database, "setup", **dumps.SETTINGS)
 
