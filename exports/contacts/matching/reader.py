@@ -85,7 +85,7 @@ class IdentifierReader:
         )
 
     def list_mentions(self, originals: Values) -> list[str]:
-        """Return the values of a contact's text fields that give it a key."""
+        """Return the email addresses and phone numbers in a contact's text fields that give it a key."""
         return list_mentions(self._get_texts(originals))
 
     def _hash_mentions(

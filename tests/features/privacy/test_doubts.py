@@ -562,3 +562,13 @@ def test_objection_by_id_finds_her_duplicate_without_a_street(letter_shop, recor
     record(letter_shop, external_id="ann")
 
     assert receive(letter_shop) == {"mark", "far"}
+
+
+@pytest.mark.parametrize("record", [record_over_rest, record_by_file])
+def test_objection_by_id_finds_only_her_own_email_address_in_a_text_field(letter_shop, record):
+    ContactFieldFactory.create(tenant=letter_shop.tenant, key="assistant", type="email")
+    upload(letter_shop, "ID,Notes", "copy,ann@example.org", "bo,bo@example.org")
+    save_contacts(letter_shop.tenant.id, {"ann": {"email": "ann@example.org", "assistant": "bo@example.org"}})
+    record(letter_shop, external_id="ann")
+
+    assert receive(letter_shop) == {"bo"}

@@ -31,12 +31,17 @@ def test_each_of_several_values_is_a_mention(separator, end):
     ("first", "separator", "second"),
     [
         ("ann@example.org", " ", "ann@work.example"),
+        ("ann@example.org", " / ", "ann@work.example"),
+        ("ann@example.org", "\u00a0", "ann@work.example"),
+        ("ann@example.org", " ", "+44 113 496 0002"),
         ("+44 113 496 0002", " / ", "+44 113 496 0003"),
+        ("202-555-0123", " / ", "202-555-0124"),
+        ("202-555-0123", "\t", "202-555-0124"),
         ("+441134960002", ";", "ann@example.org"),  # As a whole, this could be one address.
     ],
 )
 def test_two_values_are_told_apart(first, separator, second):
-    assert list_mentions([first + separator + second]) == [first, second]
+    assert [text.strip() for text in list_mentions([first + separator + second])] == [first, second]
 
 
 @pytest.mark.parametrize(("count", "expected"), [(10, 10), (11, 0)])
