@@ -68,5 +68,5 @@ def test_approval_names_the_fields_that_its_lists_check(shop: LetterShop) -> Non
 
     page = shop.sign_in_as("Export administrators").get(f"/admin/exports/destinationcontract/{version.id}/change/")
 
-    assert "Phone number lists check the phone fields (Phone, Landline)" in text_of(page)
+    assert "Phone number lists check the phone fields (Phone, Landline), and text fields" in text_of(page)
     assert "the email fields" not in text_of(page)
