@@ -58,7 +58,7 @@ _COMPACT_TIME: Final = re.compile(r"1[2-9]\d{8}(\d{3})?|(19|20)\d\d[01]\d[0-3]\d
 """A Unix time, or a date without separators. Some phone numbers look the same."""
 _NUMBERED: Final = re.compile(r"(^|\s)\d")
 """A house number or a postal code, unlike a header such as `Address1`."""
-_LIKE_EMAIL: Final = re.compile(r"@|\w\.[^\W\d]{2}")
+_LIKE_EMAIL: Final = re.compile(r"@|\w(\.| dot )[^\W\d]{2}")
 _SAMPLED_CONTACTS: Final = 1_000
 _CELL_SEPARATOR: Final = "; "
 

@@ -53,6 +53,7 @@ def run(tenant, content, command, *arguments, name="file.csv"):
         ("phone", "+45 20110315 20110316", "+45 20120429 20120430"),
         ("id", "K20240115,asked,twice", "K20231207,asked,twice"),
         ("id", "ADD,2027-01-07,1001", "ADD,2027-01-08,1002"),
+        ("email", "bob at example dot org", "cy at example dot org"),
         ("id", "bob,asked,twice", "cy,asked,twice"),
         ("id", "2027-01-08,1001,asked", "2027-01-08,1002,asked"),
         ("name_postal", "Bob Öst,,", "Cy Lang,,"),
