@@ -30,7 +30,7 @@ _DOUBTS: Final = {
     MatchKind.NAMESAKE: "May have moved",
     MatchKind.FORMER_EMAIL: "Once had the email address that was entered",
     MatchKind.NO_STREET: "Has the postal code that was entered, and no street",
-    MatchKind.MENTION: "Has the email address or phone number in a text field, or the number without its country",
+    MatchKind.MENTION: "Has or had the email address or number in a text field, or the number without its country",
 }
 _ADDRESS_ROLES: Final = (
     FieldRole.COMPANY,

@@ -160,13 +160,37 @@ def test_contact_that_comes_after_the_request_is_left_out(letter_shop, details, 
 
 
 def test_mention_is_noticed_when_it_is_the_only_changed_cell(letter_shop):
-    record_over_rest(letter_shop, email="ann@example.org")
+    record_over_rest(letter_shop, **PHONE)
     update(letter_shop, "ID,Notes", "ann,none", "bo,none")
 
-    update(letter_shop, "ID,Notes", "ann,ann@example.org", "bo,none")
+    update(letter_shop, "ID,Notes", "ann,+44 113 496 0002", "bo,none")
     assert receive(letter_shop) == {"bo"}
     update(letter_shop, "ID,Notes", "ann,left", "bo,none")
     assert receive(letter_shop) == {"ann", "bo"}
+
+
+@pytest.mark.parametrize("record", [record_over_rest, record_by_file])
+@pytest.mark.parametrize("name", ["Adler", ""])
+def test_contact_stays_out_when_her_address_leaves_its_text_field(letter_shop, record, name):
+    header = "ID,Last name,Notes"
+    upload(letter_shop, header, f"ann,{name},ann@example.org;ann@work.example", "bo,Berg,none")
+    record(letter_shop, email="ann@example.org")
+
+    update(letter_shop, header, f"ann,{name},ann@work.example")
+    PrivacyRequest.objects.update(is_stale=True)
+    update(letter_shop, header, f"ann,{name},none")
+    assert receive(letter_shop) == {"bo"}
+
+    update(letter_shop, header, "ann,Cole,none")
+    assert receive(letter_shop) == {"ann", "bo"}
+
+
+def test_contact_that_no_longer_mentions_her_is_sent_if_she_was_found(letter_shop):
+    upload(letter_shop, "ID,Last name,Email,Notes", "ann,Adler,ann@example.org,none", "bo,Berg,,ann@example.org")
+    record_over_rest(letter_shop, email="ann@example.org")
+    update(letter_shop, "ID,Notes", "bo,none")
+
+    assert receive(letter_shop) == {"bo"}
 
 
 def test_garbled_name_and_street_are_confirmed_as_if_repaired(letter_shop):

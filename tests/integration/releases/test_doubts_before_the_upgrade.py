@@ -43,7 +43,8 @@ WHERE external_id IN ('bob', 'cy')
 """
 ADD_ASSISTANTS = """
 WITH field AS (UPDATE contact_fields SET type = 'email' WHERE key = 'notes')
-UPDATE contacts SET originals[7] = %(stored)s, normalized[7] = %(stored)s, email_hashes = email_hashes || %(hashes)s::bigint[]
+UPDATE contacts SET originals[7] = %(stored)s, normalized[7] = %(stored)s,
+                    email_hashes = email_hashes || %(hashes)s::bigint[]
 WHERE external_id = 'ann'
 """
 LEFT_OUT = """

@@ -19,7 +19,7 @@ def test_whole_value_is_a_mention(text):
     assert [mention.strip() for mention in list_mentions([None, "", text])] == [text.strip()]
 
 
-@pytest.mark.parametrize("separator", [";", "; ", ",", ", ", " | ", "\r\n"])
+@pytest.mark.parametrize("separator", [";", "; ", ",", ", ", " | ", " ::: ", "\r\n"])
 @pytest.mark.parametrize("end", ["", ";"])
 def test_each_of_several_values_is_a_mention(separator, end):
     values = ["ann@example.org", "a.adler@work.example", "+44 113 496 0002", "030 / 123456", "ann@home.example"]
@@ -35,6 +35,8 @@ def test_each_of_several_values_is_a_mention(separator, end):
         ("ann@example.org", "\u00a0", "ann@work.example"),
         ("ann@example.org", " ", "+44 113 496 0002"),
         ("+44 113 496 0002", " / ", "+44 113 496 0003"),
+        ("ann@example.org", "/", "ann@work.example"),
+        ("+44 113 496 0002", " ", "+44 113 496 0003"),
         ("202-555-0123", " / ", "202-555-0124"),
         ("202-555-0123", "\t", "202-555-0124"),
         ("+441134960002", ";", "ann@example.org"),  # As a whole, this could be one address.
