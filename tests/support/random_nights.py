@@ -93,10 +93,10 @@ class NightlyCrm:
         file = io.StringIO()
         if self.settings.is_json_lines:
             # The keys' order follows the first object. If it changed every night, no row could take the shortcut.
-            if count == CONTACTS - 1:
-                print(json.dumps(rows.pop(0)), file=file)
+            whole = rows[0] if count == CONTACTS - 1 else None  # Its repetition must have the same keys.
             for row in rows:  # Many serializers omit what is null.
-                print(json.dumps({header: cell for header, cell in row.items() if cell != "NULL"}), file=file)
+                written = {header: cell for header, cell in row.items() if cell != "NULL" or row == whole}
+                print(json.dumps(written), file=file)
         else:
             writer = csv.DictWriter(file, self.header)
             writer.writeheader()

@@ -248,7 +248,9 @@ class Delivery:
         if self._is_worker_running and self.database.status is Status.DELIVERING:
             interruptions += [Fault.TAKEOVER, Fault.SHUTDOWN]
         # Nothing can fence a direct write or a Complete that is under way. See "Assumptions and limits".
-        if self._terms.control_files and step in ("rename", "store about_to_publish"):
+        # Once a delayed intent has committed, a repeated write is as late as that request.
+        is_announced = any(isinstance(record, AboutToPublish) for record in self.database.evidence[-1:])
+        if self._terms.control_files and (step == "rename" or (step == "store about_to_publish" and not is_announced)):
             interruptions.append(Fault.FREEZE)
         return interruptions
 
