@@ -64,7 +64,7 @@ ROLE_OF_COMMAND = {
 }
 """Maps each management command to the database role that it uses. The default role is `api`."""
 
-LAUNCHERS = {"devstack", "demo", "run", "serve", "backup", "restore", "locate"}
+LAUNCHERS = {"devstack", "demo", "run", "serve", "backup", "restore", "update_servers", "locate"}
 """Commands that do not load the application. Most only start other processes."""
 
 SCRIPTED_COMMANDS = {

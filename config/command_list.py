@@ -12,6 +12,7 @@ GROUPS = {
     "Administer": {
         "backup": "Write the database and the secrets to an archive",
         "restore": "Restore an archive, and freeze all exports for review",
+        "update_servers": "Update the servers that `run` has downloaded from conda-forge",
         "audit_exports": "Check the guarantees across the whole database",
         "setup_link": "Print a link that creates the first user",
         "createsuperuser": "Create an owner",

@@ -6,7 +6,7 @@ import sys
 from functools import cached_property
 from pathlib import Path
 
-from config.embedded.builds import BROKER, Build, choose_build
+from config.embedded.builds import BROKER, Build, accepts_wheels, choose_build, save_origin
 from config.embedded.directory import LOOPBACK, StackDirectory
 from config.embedded.processes import write_private
 from exports.database.rewinds import MARK_KEY
@@ -36,10 +36,12 @@ class Broker:
     @cached_property
     def build(self) -> Build:
         """The server's programs, installed if necessary. They need not be the ones that wrote the data."""
-        return choose_build(BROKER)
+        may_use_wheels = accepts_wheels(self._directory.path, BROKER, has_data=self._root.exists())
+        return choose_build(BROKER, may_use_wheels=may_use_wheels)
 
     def start(self) -> None:
         """Start the server, without its messages if it cannot load them. The sweeper sends them again (I5)."""
+        save_origin(self._directory.path, BROKER, self.build)
         self._root.mkdir(mode=0o700, exist_ok=True)
         password = self._directory.get_password("broker")
         configuration = self._root / "valkey.conf"

@@ -10,14 +10,16 @@ import subprocess
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from enum import StrEnum
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from config.embedded.installers import install_from_conda, install_wheel, read_pinned_version
+from config.embedded.installers import DownloadError, install_from_conda, install_wheel, read_pinned_version
 from config.embedded.processes import DevstackError, write_private
+from config.embedded.system_packages import format_install_command
+from config.local_installation import is_real_installation
 from config.postgres_programs import list_system_directories
-from exports.support.program import locate_page
+from exports.support.program import format_command, locate_page
+from exports.support.server_sources import Source
 
 SOURCE_VARIABLE = "EMBEDDED_SERVERS"
 ORIGINS_FILE = "servers.json"
@@ -26,21 +28,6 @@ GUIDE = f"See “The embedded servers” in {locate_page('reference/installation
 _PROBE_TIMEOUT_SECONDS = 20
 # "postgres (PostgreSQL) 15.8 (Debian 15.8-1)" or "Valkey server v=9.1.0 sha=…", but not a beta such as "19beta1".
 _VERSION = re.compile(r"(?P<product>PostgreSQL|Valkey|Redis|Server)(\) | server v=| v=)(?P<version>\d+\.[\d.]+)")
-
-
-class Source(StrEnum):
-    """Where a build comes from, in the order of preference."""
-
-    SYSTEM = "system"
-    CONDA = "conda"
-    WHEELS = "wheels"
-
-
-_SOURCE_NAMES = {
-    Source.SYSTEM: "this machine's own installation",
-    Source.CONDA: "conda-forge",
-    Source.WHEELS: "a third party's wheel on PyPI",
-}
 
 
 @dataclass(frozen=True)
@@ -115,14 +102,31 @@ class Build(NamedTuple):
     version: str
 
     def __str__(self) -> str:
-        return f"{self.product} {self.version} from {_SOURCE_NAMES[self.source]}"
+        return f"{self.product} {self.version} from {self.source.label}"
 
 
-def choose_build(requirement: Requirement, origin: Origin | None = None) -> Build:
+class NoBuildError(DevstackError):
+    """Neither the system nor conda-forge has some servers, and the wheels were not tried."""
+
+    def __init__(self, *requirements: Requirement) -> None:
+        self.requirements = requirements
+        needed = ", and ".join(map(str, requirements))
+        remedy = "Use this machine's package manager, and try again."
+        if command := format_install_command(requirement.server for requirement in requirements):
+            remedy = f"Run this command, and try again:\n\n    {command}"
+        super().__init__(
+            f"This needs {needed}, which neither this machine nor conda-forge could provide. {remedy}\n\n"
+            f"To accept third parties' builds, which can lag behind security fixes, set {SOURCE_VARIABLE}=wheels. "
+            f"{GUIDE}"
+        )
+
+
+def choose_build(requirement: Requirement, origin: Origin | None = None, *, may_use_wheels: bool = True) -> Build:
     """Return the build to run, and install it if necessary.
 
     Existing data keeps its `origin`. Otherwise, the first `Source` that has a suitable build wins, unless the variable
-    EMBEDDED_SERVERS names a source, or a directory of PostgreSQL programs.
+    EMBEDDED_SERVERS names a source, or a directory of PostgreSQL programs. `may_use_wheels` says whether the wheels
+    count although neither names them.
 
     Raises:
         DevstackError: There is no suitable build.
@@ -136,10 +140,10 @@ def choose_build(requirement: Requirement, origin: Origin | None = None) -> Buil
             return build
         if choice is None:
             raise DevstackError(
-                f"This directory needs {requirement} from {_SOURCE_NAMES[origin.source]}, which is not available. "
+                f"This directory needs {requirement} from {origin.source.label}, which is not available. "
                 "Its data is unchanged. Copy the directory first, as a backup. Then install that version again, "
-                f"or set {SOURCE_VARIABLE} to its bin directory, or install micromamba and set "
-                f"{SOURCE_VARIABLE}=conda. Another major version cannot read the data. {GUIDE}"
+                f"or set {SOURCE_VARIABLE} to its bin directory, or to conda. "
+                f"Another major version cannot read the data. {GUIDE}"
             )
 
     if choice is not None:
@@ -149,10 +153,22 @@ def choose_build(requirement: Requirement, origin: Origin | None = None) -> Buil
             f"{SOURCE_VARIABLE}={choice} does not provide {requirement}. Install it, or change the variable. {GUIDE}"
         )
 
-    for source in Source:
-        if build := _find(requirement, source, is_required=False):
+    sources = [source for source in Source if may_use_wheels or source is not Source.WHEELS]
+    for source in sources:
+        if build := _find(requirement, source, is_required=source is sources[-1]):
             return build
+    if not may_use_wheels:
+        raise NoBuildError(requirement)
     raise DevstackError(f"No source has {requirement}. Install it with this machine's package manager. {GUIDE}")
+
+
+def accepts_wheels(directory: Path, requirement: Requirement, *, has_data: bool) -> bool:
+    """Return whether a server may fall back to a wheel. A real installation's server only goes on using one."""
+    if not is_real_installation(directory):
+        return True
+    origin = read_origin(directory, requirement)
+    # Data without an origin may have been written by a wheel, and must still open.
+    return has_data and (origin is None or origin.source is Source.WHEELS)
 
 
 def announce_builds(builds: Sequence[Build], report: Callable[[str], None]) -> dict[str, str]:
@@ -162,9 +178,12 @@ def announce_builds(builds: Sequence[Build], report: Callable[[str], None]) -> d
     """
     for build in builds:
         report(f"Running {build}: {build.program}")
-    if any(build.source is not Source.SYSTEM for build in builds):
-        report(f"System updates patch only what the system has installed. {GUIDE}")
-    return {"EXPORT_SERVER_BUILDS": ",".join(f"{build.server}={_SOURCE_NAMES[build.source]}" for build in builds)}
+    sources = {build.source for build in builds}
+    if Source.CONDA in sources:
+        report(f"System updates do not patch conda-forge's builds. Run `{format_command('update_servers')}` for that.")
+    if Source.WHEELS in sources:
+        report(f"The wheels can lag behind security fixes. {GUIDE}")
+    return {"EXPORT_SERVER_BUILDS": ",".join(f"{build.server}={build.source}" for build in builds)}
 
 
 def read_origin(directory: Path, requirement: Requirement) -> Origin | None:
@@ -223,8 +242,14 @@ def _find(requirement: Requirement, place: Source | Path, *, is_required: bool) 
     if source is Source.WHEELS:
         # `Postgres` copies a wheel that its account cannot reach. Other builds work only where they were installed.
         requirement = replace(requirement, account={})
+    try:
+        programs = list(_list_programs(requirement, place, is_required=is_required))
+    except DownloadError as error:
+        sys.stderr.write(f"Cannot get {requirement.product} from {source.label}. {error}\n")
+        return None
+
     builds = []
-    for program in _list_programs(requirement, place, is_required=is_required):
+    for program in programs:
         build = probe(requirement, source, program)
         if build is not None:
             builds.append(build)

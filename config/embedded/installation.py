@@ -7,7 +7,7 @@ import os
 import secrets
 import shlex
 import socket
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import NoReturn
@@ -15,7 +15,7 @@ from typing import NoReturn
 from config.backups.database import UPGRADE_TIMEOUT_SECONDS
 from config.embedded.backups import DailyBackups
 from config.embedded.broker import Broker
-from config.embedded.builds import BROKER, announce_builds
+from config.embedded.builds import BROKER, NoBuildError, Requirement, announce_builds
 from config.embedded.directory import StackDirectory, find_console_port
 from config.embedded.high_water_mark import keep_high_water_mark
 from config.embedded.integrity import check_installation, has_been_used, remember_disk
@@ -144,21 +144,35 @@ def _choose_address() -> tuple[str, int]:
 
 def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report) -> list[UpdateWatcher]:
     """Start each server for which the settings name no external one, and return a watcher for each."""
+    postgres = None if read_variable("DATABASE_URL") else Postgres(directory)
+    broker = None if read_variable("BROKER_URL") else Broker(directory)
+    _require_builds(server for server in (postgres, broker) if server)
+
     watchers = []
-    if read_variable("DATABASE_URL"):
+    if postgres is None:
         report("Using the PostgreSQL server in DATABASE_URL")
     else:
-        postgres = Postgres(directory)
         postgres.start()
         watchers.append(UpdateWatcher(directory, postgres.requirement, postgres.build, report))
         os.environ["DATABASE_URL"] = postgres.url(database=DATABASE)
         report(f"Started PostgreSQL in {(directory.path / 'postgres').resolve()}")
         cleanup.enter_context(keep_high_water_mark(postgres.url(database=DATABASE), directory.path, report))
-    if read_variable("BROKER_URL"):
+    if broker is None:
         report("Using the Redis server in BROKER_URL")
     else:
-        broker = Broker(directory)
         broker.start()
         os.environ["BROKER_URL"] = broker.url()
         watchers.append(UpdateWatcher(directory, BROKER, broker.build, report))
     return watchers
+
+
+def _require_builds(servers: Iterable[Postgres | Broker]) -> None:
+    """Find every build before any server starts, so that a refusal creates no data and names all that is missing."""
+    missing: list[Requirement] = []
+    for server in servers:
+        try:
+            _ = server.build
+        except NoBuildError as error:
+            missing += error.requirements
+    if missing:
+        raise NoBuildError(*missing)

@@ -14,10 +14,20 @@ from typing import Any
 
 import psutil
 
-from config.embedded.builds import POSTGRES, Build, Origin, Requirement, Source, choose_build, read_origin, save_origin
+from config.embedded.builds import (
+    POSTGRES,
+    Build,
+    Origin,
+    Requirement,
+    accepts_wheels,
+    choose_build,
+    read_origin,
+    save_origin,
+)
 from config.embedded.directory import LOOPBACK, StackDirectory
 from config.embedded.processes import DevstackError, can_enter, can_run, write_private
 from config.local_installation import SETTINGS_FILE
+from exports.support.server_sources import Source
 
 DATABASE = "exports"
 ADMIN = "postgres"
@@ -117,9 +127,10 @@ class Postgres:
         requirement = self.requirement
         if self._programs is not None:
             return choose_build(requirement, Origin(Source.SYSTEM, self._programs / "postgres"))
-        if not requirement.is_exact:
-            return choose_build(requirement)
-        return choose_build(requirement, read_origin(self._directory.path, POSTGRES))
+        has_data = requirement.is_exact
+        origin = read_origin(self._directory.path, POSTGRES) if has_data else None
+        may_use_wheels = accepts_wheels(self._directory.path, POSTGRES, has_data=has_data)
+        return choose_build(requirement, origin, may_use_wheels=may_use_wheels)
 
     def stop(self) -> None:
         self._directory.processes.stop(["postgres"])

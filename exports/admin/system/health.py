@@ -22,6 +22,8 @@ from exports.notifications.readers import ADMINISTRATOR
 from exports.operations import health
 from exports.queries.backups import find_last_backup
 from exports.sql import execute
+from exports.support.program import format_command, locate_page
+from exports.support.server_sources import Source
 
 RAW_RECORDS: Final = (
     MenuEntry("Attempt events", "exports_exportattemptevent_changelist", "view_exportattemptevent"),
@@ -29,6 +31,11 @@ RAW_RECORDS: Final = (
     CANCELLATION_REQUESTS,
     DELIVERY_KEYS,
 )
+SERVER_COMMANDS: Final = {
+    "update": format_command("update_servers"),
+    "backup": format_command("backup", "move.zip"),
+    "restore": format_command("restore", "move.zip"),
+}
 
 
 class ItemPage(NamedTuple):
@@ -176,16 +183,31 @@ def _summarize_job(request: HttpRequest, name: str, label: str, purpose: str) ->
     return JobSummary(label, purpose, state, is_failing=is_stalled or bool(state.problem))
 
 
-def _describe_embedded_servers() -> Iterator[str]:
-    """Yield the version and source of each server. The server is asked, because an update restarts it at any time."""
+class EmbeddedServer(NamedTuple):
+    version: str
+    source: Source
+    is_database: bool
+
+    @property
+    def is_wheel(self) -> bool:
+        return self.source is Source.WHEELS
+
+    @property
+    def is_from_conda(self) -> bool:
+        return self.source is Source.CONDA
+
+
+def _list_embedded_servers() -> Iterator[EmbeddedServer]:
+    """Yield the servers of `run`. Each is asked for its version, because an update restarts it at any time."""
     for entry in get_settings().server_builds:
         server, _, source = entry.partition("=")
-        if server == "postgres":
+        is_database = server == "postgres"
+        if is_database:
             ((version,),) = execute("SHOW server_version")  # For example, "15.8 (Debian 15.8-1)".
             running = f"PostgreSQL {version.split()[0]}"
         else:
             running = read_broker_version() or "Message broker (not answering)"
-        yield f"{running} from {source}"
+        yield EmbeddedServer(running, Source(source), is_database)
 
 
 class HealthView(Page[Any]):
@@ -209,7 +231,9 @@ class HealthView(Page[Any]):
             components=_build_component_rows(self.request),
             processes=processes,
             jobs=jobs,
-            server_builds=list(_describe_embedded_servers()),
+            servers=list(_list_embedded_servers()),
+            server_commands=SERVER_COMMANDS,
+            server_guide=locate_page("reference/installation.md"),
             job_obstacle=health.find_obstacle(health.Work.RECOVERY, _get_outages(self.request)),
             records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
             last_backup=find_last_backup(),

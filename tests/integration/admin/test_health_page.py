@@ -123,6 +123,25 @@ def test_health_names_the_versions_that_are_running(
     assert "Message broker (not answering) from " in read_health(viewer)
 
 
+@pytest.mark.parametrize(
+    ("builds", "advice", "wrong_advice"),
+    [
+        (("postgres=wheels", "broker=system"), "stop it, and run make backup TO=move.zip", "install Valkey or Redis"),
+        (("postgres=system", "broker=wheels"), "install Valkey or Redis", "move.zip"),
+        (("postgres=conda", "broker=conda"), "run manage.py update_servers", "can lag"),
+    ],
+)
+def test_health_says_how_to_update_or_leave_each_source(
+    viewer: RoleClient, settings: Settings, builds: tuple[str, ...], advice: str, wrong_advice: str
+) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, server_builds=builds)
+
+    text = read_health(viewer)
+
+    assert advice in text
+    assert wrong_advice not in text
+
+
 def test_each_celery_worker_is_named_after_its_process() -> None:
     for name, process in PROCESSES.items():
         if " -Q " in process.arguments:

@@ -17,10 +17,11 @@ from django.db import connections
 from psycopg.conninfo import make_conninfo
 
 from config.dev.stack import Stack
-from config.embedded.builds import POSTGRES, Origin, Source, choose_build
+from config.embedded.builds import POSTGRES, Origin, choose_build
 from config.embedded.directory import LOOPBACK, StackDirectory
 from config.embedded.postgres import Postgres, get_server_account
 from config.embedded.processes import DevstackError
+from exports.support.server_sources import Source
 from tests.support.dependencies import skip_or_fail
 from tests.support.faults.relay import Relay
 from tests.support.processes import through_relay
