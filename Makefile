@@ -21,7 +21,7 @@ help:
 	@echo "make restore       Restore the archive FROM=... into an empty RUN_DIR, frozen for review"
 	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
 	@echo "make dev           Run the demo with a console that reloads when you save a file"
-	@echo "make test          Test the protocol, and the other features' paths and rules (ARGS=... goes to pytest)"
+	@echo "make test          Test the protocol, and one path through every other feature (ARGS=... goes to pytest)"
 	@echo "make test-all      Also run all further cases, drills and browser jobs"
 	@echo "make test-unit     Run the tests that need no servers"
 	@echo "make test-image    Build the image with Docker or Podman, and deliver one export with it"

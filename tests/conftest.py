@@ -17,6 +17,7 @@ pytest.register_assert_rewrite("tests.support.browser.clerk", "tests.support.ran
 pytest_plugins = [
     "tests.support.plugins.isolation",
     "tests.support.plugins.fixtures",
+    "tests.support.plugins.accounts",
     "tests.support.plugins.child_mail",
     "tests.support.plugins.clients",
     "tests.support.plugins.features",

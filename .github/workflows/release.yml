@@ -33,7 +33,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version-file: .python-version
-      - run: make test dist ARGS=tests/unit/config/test_distributions.py
+      - run: make test dist ARGS=tests/integration/config/test_distributions.py
       - uses: actions/upload-artifact@v4
         with:
           name: dist

@@ -4,7 +4,7 @@ That takes the backend's undocumented `connection_class` and `prep_address()`. T
 one feature release.
 
 Contract tests: `test_email_is_retried_after_server_failure` in tests/integration/notifications/test_mail.py, and
-`test_address_that_smtp_cannot_carry_is_named` in tests/features/accounts/test_invitations.py.
+`test_address_that_smtp_cannot_carry_is_named` in tests/integration/accounts/test_invitations.py.
 """
 
 import smtplib

@@ -1,4 +1,4 @@
-"""The partner of the tests in `tests/features`, and its view of what arrives."""
+"""The partner of most tests of features, and its view of what arrives."""
 
 from collections.abc import Mapping
 from typing import Any

@@ -7,7 +7,6 @@ from django.db import DatabaseError, IntegrityError
 
 from config.dev.demo.receivers import MailServer
 from config.dev.partner import PartnerAccount
-from config.service_urls import mailer_options
 from exports.actions import archive_destination, run_schedules
 from exports.actions.change_contract import ApprovalResult, store_credential
 from exports.actions.request_cancellation import request_cancellation
@@ -64,14 +63,6 @@ def archive(destination: Destination) -> Any:
     response = submit_form(web_client, get_url(destination, "archive"), reason="The agreement ended")
     destination.refresh_from_db()
     return response
-
-
-@pytest.fixture
-def mail_server(settings: Any) -> Any:
-    with MailServer() as server:
-        settings.MAILERS = {"default": mailer_options(server.url)}
-        settings.HAS_MAIL_SERVER = True
-        yield server
 
 
 @pytest.mark.usefixtures("check_invariants")

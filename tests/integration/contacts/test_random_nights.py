@@ -1,4 +1,4 @@
-"""Further random examples for tests/features/contacts/test_changed_cells.py."""
+"""Further random examples for tests/integration/contacts/test_changed_cells.py."""
 
 import pytest
 

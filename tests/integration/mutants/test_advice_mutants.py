@@ -1,4 +1,4 @@
-"""Without any one branch of the advice, tests/protocol/admin/banners.md would change, and so `make test` would fail."""
+"""Without any one branch of the advice, tests/protocol_drills/admin/banners.md would change, and fail its test."""
 
 from collections.abc import Callable
 from functools import partial

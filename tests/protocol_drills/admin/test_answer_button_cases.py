@@ -1,4 +1,4 @@
-"""Presses the button for each answer. In `make test`, tests/protocol/admin/forms.txt has what each one records."""
+"""Presses the button for each answer. forms.txt has what each one records."""
 
 from collections.abc import Callable
 

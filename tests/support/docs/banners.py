@@ -1,4 +1,4 @@
-"""Writes the sections of tests/protocol/admin/banners.md, from what the views pass to their templates."""
+"""Writes the sections of tests/protocol_drills/admin/banners.md, from what the views pass to their templates."""
 
 import re
 from collections import defaultdict

@@ -1,4 +1,4 @@
-"""Writes tests/protocol/admin/forms.txt: what follows each banner of banners.md.
+"""Writes tests/protocol_drills/admin/forms.txt: what follows each banner of banners.md.
 
 That is where its links lead, the emails that it offers, and what the forms for one export and for several would do.
 """

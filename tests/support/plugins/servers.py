@@ -10,6 +10,7 @@ import gc
 import os
 import secrets
 import signal
+import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -19,10 +20,13 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack, make_environment
+from config.embedded.builds import SOURCE_VARIABLE
 from config.embedded.processes import DevstackError
 from config.env import VARIABLES
 from exports.support.program import BASE_DIR
+from exports.support.server_sources import Source
 from tests.support.servers.postgres import NON_DURABLE_OPTIONS
+from tests.support.servers.stack_process import SAME_SERVERS
 from tests.support.servers.template import start_migrated
 
 STACK = pytest.StashKey[Stack]()
@@ -33,6 +37,9 @@ _PREFIX = "contact-exports-tests-"
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_load_initial_conftests(early_config: pytest.Config) -> Iterator[None]:
     """Start the servers and set the environment variables before pytest-django loads the settings."""
+    # Without cached bytecode, every process compiles some 3,700 modules, which takes two thirds of its start.
+    sys.dont_write_bytecode = False
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     gc.set_threshold(50_000, 20, 20)  # With the defaults, garbage collection takes an eighth of the run.
     # Ignore any application settings in the developer's shell.
     for name in list(os.environ):
@@ -69,6 +76,8 @@ def start_servers(config: pytest.Config) -> None:
     start_migrated(stack)
     os.environ.update(stack.get_environment(_SETTINGS))
     config.stash[STACK] = stack
+    if Source.WHEELS in {stack.postgres.build.source, stack.broker.build.source}:
+        SAME_SERVERS[SOURCE_VARIABLE] = Source.WHEELS  # A child's `run` would not take them unasked.
 
 
 def remove_abandoned_stacks() -> None:

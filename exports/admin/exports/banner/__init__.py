@@ -6,6 +6,6 @@ protocol's terms. It says only what the records show, and calls the rest "not kn
 `pages` puts each page's banner together from its `story`, the rest of its `explanation`, and its `todo`.
 
 Its sentences are here, except those that other places repeat: the causes of failures (`evidence_text`), reports about
-a file (`news`), `remedies`, and exports of the same people (`same_mailing`). tests/protocol/admin/banners.md shows
-them whole, as each role reads them.
+a file (`news`), `remedies`, and exports of the same people (`same_mailing`). tests/protocol_drills/admin/banners.md
+shows them whole, as each role reads them.
 """

@@ -46,6 +46,11 @@ STAFF = "Reconciliation staff"
 
 
 @pytest.fixture
+def destination(approved_destination: Destination) -> Destination:
+    return approved_destination
+
+
+@pytest.fixture
 def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
     return ExportSeries(partner, local_worker)
 

@@ -1,4 +1,4 @@
-"""Fixtures for tests of the account pages. The pages run under the database role of the web process."""
+"""Users and a mail server for the tests of accounts, in `tests/features` and `tests/integration`."""
 
 from collections.abc import Iterator
 from typing import Any
