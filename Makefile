@@ -5,8 +5,8 @@
 .DEFAULT_GOAL := help
 
 PYTHON := .venv/bin/python
-# Each pytest process starts its own servers. The slow tests often wait, so four processes suit even two cores.
-PROCESSES := 4
+# Each pytest process starts its own servers. The slow tests often wait, so five processes suit even two cores.
+PROCESSES := 5
 PARALLEL = -n $(PROCESSES)
 # Without this option, pytest collects only the folders of `make test`.
 ALL_FOLDERS := -o testpaths=tests

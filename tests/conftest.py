@@ -22,6 +22,7 @@ pytest_plugins = [
     "tests.support.plugins.clients",
     "tests.support.plugins.features",
     "tests.support.plugins.midnight",
+    "tests.support.plugins.soak_cases",
     "tests.support.plugins.tiers",
     "tests.support.interleavings.fixtures",
     "tests.support.browser.live_server",

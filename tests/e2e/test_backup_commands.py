@@ -178,6 +178,7 @@ def test_backup_reports_what_makes_it_useless(source: dict[str, str], tmp_path: 
     assert "never replaces a file" in fail(source, "backup", archive)
 
 
+@pytest.mark.soak
 def test_setup_and_backup_do_not_rely_on_the_defaults_of_the_server(target: dict[str, str], tmp_path: Path) -> None:
     settings = target | {"BROKER_URL": "redis://127.0.0.1:1", "PUBLIC_URL": "http://localhost"}
 

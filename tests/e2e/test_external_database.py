@@ -142,6 +142,7 @@ def installation(servers: Stack) -> Iterator[Installation]:
     assert [process for process in children if process.is_running()] == []
 
 
+@pytest.mark.soak
 def test_installation_using_an_external_database_delivers_an_export(installation: Installation, tmp_path: Path) -> None:
     partner = installation.servers.partner.add_account("partner")
     seeded = seed_partner(installation.environment, partner, tmp_path)

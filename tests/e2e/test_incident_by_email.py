@@ -139,6 +139,7 @@ def test_held_export_is_released_from_the_operators_email(
     assert list(read_files(partner).values()) == [b"email\n"]
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("processes", ["web maintenance dispatcher beat"])  # A worker would race with the factory.
 def test_first_email_leads_to_the_form_for_twenty_unknown_outcomes(mail: MailServer, tenant: Tenant) -> None:
     partner = DestinationFactory.create(tenant=tenant, approved=True, name="Minster Print")
@@ -154,6 +155,7 @@ def test_first_email_leads_to_the_form_for_twenty_unknown_outcomes(mail: MailSer
     assert "Did 20 files reach Minster Print?" in text_of(form)
 
 
+@pytest.mark.soak
 def test_twenty_failures_send_each_person_at_most_two_emails(
     mail: MailServer, tenant: Tenant, partner: PartnerAccount
 ) -> None:

@@ -94,6 +94,7 @@ def hash_stored_file(record: ContactImport) -> str:
     return hashlib.sha256(open_upload(record.id, record.size or 0).read()).hexdigest()
 
 
+@pytest.mark.soak_except("web_port")
 @pytest.mark.parametrize("entrance", ["web_port", "caddy_port"])
 def test_unfinished_requests_delay_neither_cancellations_nor_uploads(
     request: pytest.FixtureRequest, entrance: str, tenant: Tenant
@@ -230,6 +231,7 @@ def test_chunked_requests_work_and_have_the_same_limits(web_port: int, tenant: T
     assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(contacts).hexdigest()] * 2
 
 
+@pytest.mark.soak_except("Authorization*")
 @pytest.mark.parametrize("header", ["Authorization: Token forged", "Cookie: sessionid=forged123", "Accept: */*"])
 def test_cancellation_and_probes_overtake_the_requests_of_visitors(web_port: int, tenant: Tenant, header: str) -> None:
     job = ExportFactory.create(destination__tenant=tenant)

@@ -91,6 +91,7 @@ class Sources:
         preview_and_confirm(user, response.url)
 
 
+@pytest.mark.soak
 def test_export_waits_while_every_kind_of_sync_tries_again(
     *,
     stack: Stack,

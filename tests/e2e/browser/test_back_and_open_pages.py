@@ -15,7 +15,6 @@ from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.console.pages import EXPORTS, run_bulk_actions
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, Recipient, UserFactory
-from tests.support.scale import soak_except
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -67,6 +66,7 @@ def expect_used_form(page: Page) -> None:
         page.get_by_text(USED).wait_for()
 
 
+@pytest.mark.soak_except("False")
 @pytest.mark.parametrize("is_download", [False, True])
 def test_back_after_a_start_names_the_export_and_offers_a_new_form(
     owner: BrowserTab, printer: Destination, *, is_download: bool
@@ -281,7 +281,8 @@ def deliver_now(tab: BrowserTab, job: ExportJob, worker: LocalWorker) -> None:
     run_in_thread(lambda: worker.run(job))
 
 
-@pytest.mark.parametrize("name", soak_except({"change", "cancel"}, ["change", "cancel", "terms", "again"]))
+@pytest.mark.soak_except("cancel")
+@pytest.mark.parametrize("name", ["change", "cancel", "terms", "again"])
 def test_countdown_that_is_left_open_gives_way_to_the_delivery(
     owner: BrowserTab, recipient: Recipient, local_worker: LocalWorker, name: str
 ) -> None:

@@ -168,6 +168,7 @@ def open_with_paused_clock(tab: BrowserTab, path: str) -> None:
     tab.page.evaluate("() => { const send = fetch; window.sent = 0; fetch = (...args) => (sent++, send(...args)); }")
 
 
+@pytest.mark.soak_except("/admin/")
 @pytest.mark.parametrize("path", PAGES_OF_MANY_EXPORTS)
 def test_page_refreshes_rarely_until_an_export_is_in_progress(
     operator: BrowserTab, destination: Destination, path: str
@@ -201,6 +202,7 @@ def test_list_becomes_live_although_its_rows_are_in_use(operator: BrowserTab, de
     assert page.evaluate("sent") == 2
 
 
+@pytest.mark.soak_except("/admin/exports/exportjob/")
 @pytest.mark.parametrize("path", PAGES_OF_MANY_EXPORTS)
 def test_hidden_tab_refreshes_only_when_it_is_shown_again(operator: BrowserTab, path: str) -> None:
     page = operator.page
@@ -295,6 +297,7 @@ def test_user_can_start_an_export_and_run_it_again(
     expect(page.get_by_label("Value")).to_have_value("Berlin")
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_new_schedule_shows_next_runs(
     open_tab: Callable[..., BrowserTab], destination: Destination, tenant: Tenant, *, has_scripts: bool
@@ -343,6 +346,7 @@ def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
     return tab.text()
 
 
+@pytest.mark.soak_except("build.before-*")
 @pytest.mark.parametrize(
     ("point", "outcome", "end", "status"),
     [

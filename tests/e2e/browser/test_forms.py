@@ -28,6 +28,7 @@ def click_translated(button: Locator) -> None:
     button.locator("font font").click()
 
 
+@pytest.mark.soak_except("False")
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_user_can_subscribe_to_notifications_and_unsubscribe(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, destination: Destination, settings, *, has_scripts: bool
@@ -55,6 +56,7 @@ def test_user_can_subscribe_to_notifications_and_unsubscribe(
     assert "Disabled" in vera.open("/admin/exports/subscription/").locator("main").inner_text()
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_user_can_reconcile_exports_by_tick_and_by_pasted_name(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, *, has_scripts: bool

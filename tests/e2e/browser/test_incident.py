@@ -123,6 +123,7 @@ def count_received(server: TroubledServer) -> Counter[str]:
     return Counter(name for name, _content in server.list_received())
 
 
+@pytest.mark.soak
 def test_partner_gets_each_of_twenty_files_once(
     clerk: Colleague, approver: Colleague, server: TroubledServer, printer: Destination, local_worker: LocalWorker
 ) -> None:

@@ -36,6 +36,7 @@ def _set_up(settings: Any, tmp_path: Path) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(new_key(),), spool_dir=tmp_path / "spool")
 
 
+@pytest.mark.soak
 def test_new_partner_receives_an_export_after_setup_and_approval(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, partner: PartnerAccount
 ) -> None:

@@ -154,6 +154,7 @@ def test_cells_pasted_into_a_comparison_with_one_value_are_refused(value: Locato
     value.page.get_by_text("To name several, use “is none of”").wait_for()
 
 
+@pytest.mark.soak_except("1280")
 @pytest.mark.parametrize("width", [1280, 1366])
 def test_four_pasted_cities_can_be_read_without_scrolling(value: Locator, width: int) -> None:
     value.page.set_viewport_size({"width": width, "height": 800})

@@ -243,6 +243,7 @@ def test_denial_is_corrected_while_a_replacement_waits(
     expect(alice.page.locator("#state")).to_contain_text("It has a replacement, which was delivered.")
 
 
+@pytest.mark.soak
 def test_list_and_needs_attention_use_the_banners_words(
     team: Team, tenant: Tenant, server: TroubledServer, send: Callable[[ExportJob], ExportJob]
 ) -> None:
@@ -288,6 +289,7 @@ def test_button_names_the_result_without_a_script(open_tab: OpenTab, approved_de
     assert reload(job).status == Status.FAILED
 
 
+@pytest.mark.soak
 def test_download_that_is_cancelled_too_late(open_tab: OpenTab, send: Callable[[ExportJob], ExportJob]) -> None:
     shop = PrintShop.create()
     shop.user.username = "maria"
@@ -346,6 +348,7 @@ def test_bucket_that_refuses_and_then_loses_its_response(
     look(team.visit("tom", job, "replace"), "bucket-replace", "may already have this file")
 
 
+@pytest.mark.soak
 def test_review_after_a_restore_sends_only_what_was_chosen(
     open_tab: OpenTab, tenant: Tenant, server: TroubledServer, tmp_path: Path, send: Callable[[ExportJob], ExportJob]
 ) -> None:
@@ -392,6 +395,7 @@ def test_review_after_a_restore_sends_only_what_was_chosen(
     look(omar, "changes-failed", "The next file repeats its changes.")
 
 
+@pytest.mark.soak
 def test_restore_withdraws_the_claim_that_nothing_was_sent(team: Team, tenant: Tenant, server: TroubledServer) -> None:
     printer = server.add_partner(tenant, "Minster Print", contact=PIA)
     waiting = start(printer, "Spring season")

@@ -152,6 +152,7 @@ def fill_in(tab: BrowserTab, path: str, action: str) -> None:
 DECISIONS = {"reconcile": Status.OUTCOME_UNKNOWN, "correct": Status.COMPLETED}
 
 
+@pytest.mark.soak_except("reconcile")
 @pytest.mark.parametrize("action", DECISIONS)
 def test_outcome_form_is_saved_after_the_user_reauthenticates(
     anonymous: BrowserTab, rita: User, destination: Destination, action: str

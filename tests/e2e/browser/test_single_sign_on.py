@@ -89,6 +89,7 @@ def read_logged_detail(caplog: pytest.LogCaptureFixture) -> str:
     return str(vars(record)["detail"])
 
 
+@pytest.mark.soak
 def test_stranger_with_the_same_subject_at_another_issuer_is_rejected(
     open_tab: OpenTab, settings: Any, ann: User, provider: IdentityProvider, other_provider: IdentityProvider
 ) -> None:
@@ -105,6 +106,7 @@ def test_stranger_with_the_same_subject_at_another_issuer_is_rejected(
     assert find_signed_in(authorize(start(open_tab(None)), "7")) == ann
 
 
+@pytest.mark.soak
 @pytest.mark.usefixtures("provider")
 @pytest.mark.parametrize(("anns_subject", "bobs_subject"), [pytest.param("7", "8", marks=pytest.mark.soak), ("8", "7")])
 def test_team_moves_to_another_provider_by_email_address(
@@ -137,6 +139,7 @@ def open_member_page(tab: BrowserTab, member: User) -> str:
     return tab.text()
 
 
+@pytest.mark.soak_except("expired_secret-*", "other_issuer-*")
 @pytest.mark.parametrize(
     ("fault", "shown", "logged"),
     [
@@ -181,6 +184,7 @@ def test_refusal_quotes_the_provider_as_short_plain_text(
     assert NOT_ASSIGNED in read_logged_detail(caplog)
 
 
+@pytest.mark.soak_except("&state=forged")
 @pytest.mark.usefixtures("provider")
 @pytest.mark.parametrize("state", ["", "&state=forged"])
 def test_forged_refusal_is_neither_shown_nor_logged(

@@ -37,12 +37,6 @@ pytestmark = [
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),
 ]
-SHORT_RUN_SEED = 39799
-"""The seed for the short version of the random-fault test.
-
-With this seed, the test empties the broker, resets connections twice, kills one process, suspends one
-process and makes the clock jump.
-"""
 
 
 def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
@@ -59,9 +53,8 @@ def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
     return partial(call_api, Endpoint(port, api)), partial(call_console, Endpoint(port, form))
 
 
-@pytest.mark.parametrize(
-    ("seed", "count"), [(SHORT_RUN_SEED, 40), pytest.param(SEED, 200 * SCALE, marks=pytest.mark.soak)]
-)
+@pytest.mark.soak
+@pytest.mark.parametrize(("seed", "count"), [(SEED, 200 * SCALE)])
 def test_http_responses_stay_consistent_under_random_faults(
     seed: int, count: int, stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:

@@ -256,6 +256,7 @@ def test_printed_commands_recover_lost_settings_and_passwords(stopped: Path, roo
     assert (root / "run data-damaged/backups" / archive.name).exists()
 
 
+@pytest.mark.soak
 def test_plain_archives_are_named_and_expire_after_backups_are_moved_and_encrypted(stopped: Path, root: Path) -> None:
     (plain,) = stopped.glob("backups/*")
     with run_gnupg() as gnupg:

@@ -55,6 +55,7 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
     assert find_processes(directory) == []
 
 
+@pytest.mark.soak
 def test_management_commands_work_with_the_local_development_stack(directory: Path, tmp_path: Path) -> None:
     plan = {
         "contacts_per_tenant": 0,

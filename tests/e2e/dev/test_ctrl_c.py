@@ -14,6 +14,7 @@ from tests.support.sftp.gated import run_gated_partner
 pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True)]
 
 
+@pytest.mark.soak
 def test_make_run_says_that_it_waits_for_an_upload(partner: PartnerAccount, directory: Path, tmp_path: Path) -> None:
     port = find_free_port()
     with (

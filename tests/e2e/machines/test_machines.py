@@ -61,6 +61,7 @@ def test_deployment_with_multiple_workers_delivers_every_export_once(
     assert {log.appearances(name) for name, _ in log.events if name.startswith("contacts-")} == {1}
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("size", [SMALL, LARGE])
 def test_network_partition_neither_loses_nor_duplicates_exports(
     size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path, increment_counter: IncrementCounter

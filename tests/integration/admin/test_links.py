@@ -12,7 +12,6 @@ from tests.support.console.pages import signed_in
 from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
 from tests.support.roles import RoleClient
-from tests.support.scale import soak_except
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -54,9 +53,8 @@ def follow_all(web_client: RoleClient) -> dict[str, tuple[int, str]]:
     return failed
 
 
-@pytest.mark.parametrize(
-    "group", soak_except({"Export viewers", "Export operators", "superuser"}, [*GROUPS, "superuser"])
-)
+@pytest.mark.soak_except("Export operators", "superuser")
+@pytest.mark.parametrize("group", [*GROUPS, "superuser"])
 def test_users_in_each_role_can_open_every_link_they_see(group: str) -> None:
     data = PageData()
     data.grow(1)

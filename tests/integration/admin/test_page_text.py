@@ -26,8 +26,7 @@ from tests.support.console.text_rules import RULES, find_protocol_terms
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.roles import RoleClient
-from tests.support.scale import soak_except
-from tests.support.valid_histories import HISTORIES, delivering, failed_by_recovery, replaced, running, unknown
+from tests.support.valid_histories import HISTORIES, delivering
 
 EXEMPT = {
     # The organization's own pages, and the receipt, which outsiders read.
@@ -104,8 +103,9 @@ def find_terms(pages: dict[str, Any]) -> dict[str, list[str]]:
     return {name: found for name, page in pages.items() if (found := find_protocol_terms(page.content.decode()))}
 
 
+@pytest.mark.soak_except("unknown", "replaced")
 @pytest.mark.django_db(transaction=True, databases=ALIASES)
-@pytest.mark.parametrize("create", soak_except({delivering, failed_by_recovery, replaced, running, unknown}, HISTORIES))
+@pytest.mark.parametrize("create", HISTORIES)
 def test_pages_about_an_export_use_none_of_the_protocols_words(
     create: Callable[[Destination], ExportJob], approved_destination: Destination
 ) -> None:

@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from tests.support.database.scratch import scratch_database
 from tests.support.installation import run_python
 
@@ -19,6 +21,7 @@ cli.main()
 """
 
 
+@pytest.mark.soak
 def test_setup_renders_each_model_of_the_baseline_once(admin_url: str) -> None:
     with scratch_database(admin_url) as database:
         setup = run_python(database.environment | {"PUBLIC_URL": "http://localhost"}, "-c", TRACED_SETUP)

@@ -19,7 +19,6 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.installation import run_python
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.queries import reload
-from tests.support.scale import soak_except
 from tests.support.servers.pgbouncer import pgbouncer, through_pooler
 from tests.support.waiting import wait_until
 
@@ -66,6 +65,7 @@ COMMANDS = {
 }
 
 
+@pytest.mark.soak_except("dispatcher-statement")
 @pytest.mark.parametrize(
     ("role", "mode"),
     [("worker", "transaction"), ("dispatcher", "statement"), ("api", "transaction"), ("migration", "transaction")],
@@ -82,10 +82,11 @@ def test_startup_fails_if_pgbouncer_is_not_in_session_mode(
     assert "Traceback" not in result.stderr
 
 
+@pytest.mark.soak_except("worker")
 @pytest.mark.parametrize(
     "name",
     # The other processes are Celery workers too, and differ only in their queues and roles.
-    soak_except({"web", "worker", "dispatcher"}, [name for name, process in PROCESSES.items() if process.roles]),
+    [name for name, process in PROCESSES.items() if process.roles],
 )
 def test_every_process_with_a_database_role_refuses_to_start_with_transaction_pooling(
     name: str, stack: Stack, spool: Path, pooler_directory: Path
@@ -98,6 +99,7 @@ def test_every_process_with_a_database_role_refuses_to_start_with_transaction_po
     assert "behind a pooler that shares sessions" in result.stderr
 
 
+@pytest.mark.soak
 def test_provisioning_and_migration_work_with_session_pooling(
     stack: Stack, admin_url: str, pooler_directory: Path
 ) -> None:

@@ -83,6 +83,7 @@ def test_separate_process_imports_an_uploaded_file(stack: Stack, spool: Path, te
     assert read_values(tenant, "city") == {"1": "Bonn"}
 
 
+@pytest.mark.soak_except("rediss")
 @pytest.mark.parametrize("scheme", ["rediss", "sentinel"])
 def test_export_is_delivered_with_a_tls_or_sentinel_broker(
     stack: Stack, spool: Path, recipient: Recipient, tmp_path: Path, scheme: str

@@ -55,6 +55,7 @@ def environment(stack: Stack, spool: Path) -> dict[str, str]:
     return variables
 
 
+@pytest.mark.soak_except("serve worker")
 @pytest.mark.parametrize("command", ["serve worker", "serve web", "audit_exports"])
 def test_process_refuses_a_newer_schema(environment: dict[str, str], command: str) -> None:
     """Every process starts in one of these three ways: through Celery, gunicorn or manage.py."""
@@ -102,6 +103,7 @@ def test_older_schema_is_a_mismatch(changes: dict[str, str], advice: str) -> Non
         assert advice in str(read_mismatch("dispatcher"))
 
 
+@pytest.mark.soak_except("migrate")
 @pytest.mark.parametrize("command", ["provision_roles", "migrate", "reencrypt_credentials"])
 def test_owner_does_not_touch_a_newer_schema(environment: dict[str, str], command: str) -> None:
     with migrations(added="exports.9000_future"):

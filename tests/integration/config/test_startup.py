@@ -65,6 +65,7 @@ def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
     assert "Only migrations may log in as exports_owner" in result.stderr
 
 
+@pytest.mark.soak_except("manage.py serve beat")
 @pytest.mark.django_db
 @pytest.mark.parametrize("command", ["-m celery -A config worker", "manage.py serve beat"])
 def test_password_is_not_sent_to_an_unverified_broker(stack: Stack, tmp_path: Path, command: str) -> None:
@@ -81,6 +82,7 @@ def test_command_refuses_to_run_as_the_database_superuser() -> None:
     assert_refused("sweep --once", "not as postgres", WORKER_DATABASE_URL=os.environ["ADMIN_DATABASE_URL"])
 
 
+@pytest.mark.soak_except("serve beat")
 @pytest.mark.parametrize("command", ["serve beat", "serve dispatcher worker"])
 def test_serve_command_exits_if_the_broker_url_is_not_set(command: str) -> None:
     assert_refused(command, "BROKER_URL is not set", BROKER_URL="")

@@ -136,6 +136,7 @@ def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmD
     assert "usually because of a join" in ContactImport.objects.latest("created_at").detail
 
 
+@pytest.mark.soak_except("postgresql")
 def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(TrafficHandler):
         """A proxy handler that drops the database connection shortly before the end of a query result.
@@ -308,6 +309,7 @@ def run_on_schedule() -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
+@pytest.mark.soak_except("postgresql")
 def test_exports_are_held_until_a_changed_sync_has_caught_up(manager: RoleClient, crm: CrmDatabase) -> None:
     holding = ContactImport.objects.filter(holds_exports=True)
     crm.execute("UPDATE people SET consent = true")
@@ -348,6 +350,7 @@ def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     assert read_values(tenant, "notes") == before
 
 
+@pytest.mark.soak_except("postgresql")
 def test_dismissing_an_outage_makes_up_for_its_run(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
     crm.execute("UPDATE people SET consent = false WHERE id = 1")

@@ -32,7 +32,7 @@ from tests.support.export_series import ExportSeries
 from tests.support.factories import ApiTestClientFactory, ContactFieldFactory, ImportFactory, ListFactory
 from tests.support.privacy import erase
 from tests.support.roles import RoleClient
-from tests.support.scale import SCALE, SEED, soak_except
+from tests.support.scale import SCALE, SEED
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -148,7 +148,8 @@ def draw_write(chance: random.Random, people: list[str], contacts: Rows) -> Writ
     return Write("full", rows | {"loyal": dict.fromkeys(KEYS, "yes")}, is_json_lines=chance.random() < 0.5)
 
 
-@pytest.mark.parametrize("number", soak_except({0}, range(24 * SCALE)))
+@pytest.mark.soak_except("0")
+@pytest.mark.parametrize("number", range(24 * SCALE))
 def test_delayed_and_repeated_writes_give_the_result_of_their_order_in_time(
     number: int, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -222,7 +223,8 @@ def expect_flags(arrived: list[Write], opt_out: str) -> dict[str, str]:
     return flags
 
 
-@pytest.mark.parametrize("number", soak_except({0, 1}, range(12 * SCALE)))
+@pytest.mark.soak_except("0")
+@pytest.mark.parametrize("number", range(12 * SCALE))
 def test_opt_out_outlasts_wrong_clocks_and_stale_writers(
     number: int, clock: Clock, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -54,6 +54,7 @@ WHERE reference = 'Stored' AND excluded_at IS NOT NULL
 """
 
 
+@pytest.mark.soak_except("True-*")
 @pytest.mark.parametrize(("is_from_file", "left_out"), [(False, {"ann", "bob", "cy"}), (True, set())])
 def test_single_requests_leave_out_their_doubts_and_registers_nobody_new(
     stack, admin_url, settings, is_from_file, left_out
@@ -78,6 +79,7 @@ def test_single_requests_leave_out_their_doubts_and_registers_nobody_new(
         manage(database, "audit_exports", **dumps.SETTINGS)
 
 
+@pytest.mark.soak_except("None")
 @pytest.mark.parametrize("stored", ["first@work.example", None])
 def test_unstored_address_from_a_further_field_erases_nobody_unasked(stack, admin_url, settings, stored):
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))

@@ -77,6 +77,7 @@ def fail(database: ScratchDatabase, *command: str | Path) -> str:
     return result.stderr
 
 
+@pytest.mark.soak_except("data")
 @pytest.mark.parametrize(
     ("older", "advice"),
     [(SCHEMA_OF_1_2, "Upgrade it with version 1.3 first"), (OLD_LIST, "with version 1.3, and take these steps")],
@@ -144,6 +145,7 @@ def test_older_form_is_named_until_it_is_gone(database: ScratchDatabase, older: 
         assert find_obstacle(owner) == ""
 
 
+@pytest.mark.soak
 def test_older_data_on_which_nothing_depends_is_upgraded_without_asking(database: ScratchDatabase) -> None:
     contracts = {
         version: read_contract(version) for version in DestinationContract.objects.values_list("id", flat=True)
@@ -176,6 +178,7 @@ def copy_import(name: str, **values: object) -> None:
         )
 
 
+@pytest.mark.soak
 def test_dismissed_imports_keep_their_meaning(database: ScratchDatabase) -> None:
     change(SYNC.format("sftp", "merge", "*.csv") + IMPORTED_FILE.format("1.csv", "name"))
     change("UPDATE sync_files SET state = 'skipped'")
@@ -208,6 +211,7 @@ def test_dismissed_imports_keep_their_meaning(database: ScratchDatabase) -> None
     assert find_violations() == []
 
 
+@pytest.mark.soak
 def test_backup_of_1_3_is_restored_only_without_older_data(
     database: ScratchDatabase, admin_url: str, tmp_path: Path
 ) -> None:
@@ -227,6 +231,7 @@ def test_backup_of_1_3_is_restored_only_without_older_data(
             assert owner.execute("SELECT count(*) FROM export_jobs").fetchall() == [(exports,)]
 
 
+@pytest.mark.soak
 def test_upgrade_gives_each_single_sign_on_link_its_issuer(database: ScratchDatabase) -> None:
     user = User.objects.earliest("id")
     for uid, claims in (("token", {"id_token": {"iss": "https://id.example.org/old/"}}), ("none", {"userinfo": {}})):

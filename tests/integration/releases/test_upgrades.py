@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import cache
 from pathlib import Path
 from threading import Event
 from typing import Any
@@ -106,11 +107,16 @@ def _use_the_key_of_the_dumps(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
 
 
-def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
+@cache
+def dump_new_installation(admin_url: str) -> list[str]:
     # The test database cannot stand in for a new one: a test that revokes a privilege and grants it again reorders it.
     with dumps.use_empty_database(admin_url) as database:
         manage(database, "setup", **dumps.SETTINGS)
-        new_installation = dumps.dump_schema(admin_url)
+        return dumps.dump_schema(admin_url)
+
+
+def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
+    new_installation = dump_new_installation(admin_url)
 
     with dumps.restore_dump(admin_url, account, dump) as database:
         history = fetch(HISTORY)
@@ -208,6 +214,7 @@ def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("version", ["1.3.0", "2.0.0"])
 def test_upgrade_adds_no_old_export_to_needs_attention(stack: Stack, admin_url: str, version: str) -> None:
     """These releases did not list a delivered export that someone had cancelled too late."""
@@ -222,6 +229,7 @@ def test_upgrade_adds_no_old_export_to_needs_attention(stack: Stack, admin_url: 
         assert set(list_export_ids(client, "/admin/attention/")) == listed_before
 
 
+@pytest.mark.soak
 def test_default_notifications_of_2_2_report_an_expiring_token(stack: Stack, admin_url: str, settings: Any) -> None:
     settings.HAS_MAIL_SERVER = True
     earlier_kinds = [kind for kind in PROBLEM_KINDS if kind != FeedKind.TOKEN_EXPIRING]

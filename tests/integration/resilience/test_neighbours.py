@@ -77,6 +77,7 @@ def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_wo
     assert 0 < peak.connections <= neighbours.WORKER_CONNECTIONS
 
 
+@pytest.mark.soak_except("reused name")
 @pytest.mark.processes
 @pytest.mark.parametrize("file_name", ["contacts-{key}.csv", "contacts.csv"], ids=["own name", "reused name"])
 def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(

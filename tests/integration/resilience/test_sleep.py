@@ -29,6 +29,7 @@ def is_retention_up() -> bool:
     return bool(RoleClient().get("/healthz/ready").json()["checks"]["retention"] == "ok")
 
 
+@pytest.mark.soak_except("serve*")
 @pytest.mark.parametrize("command", ["remove_expired", "serve retention dispatcher"])
 def test_retention_runs_when_the_machine_wakes(stack: Stack, spool: Path, tmp_path: Path, command: str) -> None:
     # `serve` drops the clock's variables from its environment. libfaketime then reads this file in HOME.

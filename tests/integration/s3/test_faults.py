@@ -81,6 +81,7 @@ def is_cleaned_up(job: ExportJob) -> bool:
     return CleanedUp() in load_evidence(job)
 
 
+@pytest.mark.soak_except("minio-complete-*", "moto-list-readable", "moto-create-write_only", "moto-part-readable")
 @BUCKET_TYPES
 @pytest.mark.parametrize("operation", ["complete", "list", "create", "part"])
 def test_no_faulty_response_causes_a_duplicate_or_a_false_outcome(
@@ -118,6 +119,7 @@ def test_empty_response_does_not_show_that_a_name_is_free(make_bucket_partner: M
     assert partner.read_files() == {"c_1.csv": b"theirs"}
 
 
+@pytest.mark.soak_except("moto-kill-readable", "minio-stop-write_only")
 @BUCKET_TYPES
 @pytest.mark.parametrize("action", ["kill", "stop"])
 @pytest.mark.usefixtures("instead_of_waiting")

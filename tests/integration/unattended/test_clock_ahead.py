@@ -11,7 +11,6 @@ from tests.support.constants import ALIASES
 from tests.support.contacts import run_imports
 from tests.support.docs.pages import get_example
 from tests.support.roles import run_as
-from tests.support.scale import soak_except
 from tests.support.sources import PEOPLE, MakeOffice, Office, at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -45,7 +44,8 @@ def save_sync(office: Office) -> None:
     assert submit_form(office.user, url).status_code == 302
 
 
-@pytest.mark.parametrize("naming", soak_except({"dated"}, ["dated", "numbered", "https"]))
+@pytest.mark.soak_except("dated")
+@pytest.mark.parametrize("naming", ["dated", "numbered", "https"])
 def test_remedy_brings_back_one_current_file_a_day(make_office: MakeOffice, naming: str) -> None:
     office = make_office("full", naming)
     url = jump_ahead_and_back(office)

@@ -12,7 +12,6 @@ from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports
 from tests.support.factories import ApiTestClientFactory
 from tests.support.roles import RoleClient
-from tests.support.scale import soak_except
 from tests.support.servers.crm_databases import run_postgresql
 from tests.support.sources import PEOPLE, MakeOffice, Office, Upload, at
 
@@ -101,7 +100,8 @@ def test_running_list_of_unsubscribes_outlasts_each_older_full_file(make_office:
         assert_sends(office, PEOPLE[day + 1 :])
 
 
-@pytest.mark.parametrize("naming", soak_except({"overwritten"}, ["overwritten", "https"]))
+@pytest.mark.soak_except("True-overwritten")
+@pytest.mark.parametrize("naming", ["overwritten", "https"])
 @pytest.mark.parametrize("is_list_first", [True, False])
 def test_running_list_counts_on_nights_without_a_new_unsubscribe(
     naming: str, make_office: MakeOffice, *, is_list_first: bool

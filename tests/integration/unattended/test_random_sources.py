@@ -18,7 +18,7 @@ from exports.models import ContactImport, ExportJob, Hold, Sync
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.contacts import read_values
-from tests.support.scale import SCALE, SEED, soak_except
+from tests.support.scale import SCALE, SEED
 from tests.support.sources import CONTENTS, ERROR_PAGE, NAMINGS, PEOPLE, SYNC_HOUR, MakeOffice, Office, Upload, at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -263,9 +263,10 @@ class MarkedHistory(History):
         super().judge_missing(missing - excused)
 
 
+@pytest.mark.soak_except("changes-dated")
 @pytest.mark.parametrize(
     ("content", "naming"),
-    soak_except({("full", "dated"), ("changes", "dated")}, product(("full", "changes"), NAMINGS)),
+    list(product(("full", "changes"), NAMINGS)),
 )
 def test_healthy_week_with_a_marked_field_sends_no_objector_and_raises_no_alarm(
     content: str, naming: str, make_office: MakeOffice
@@ -276,6 +277,7 @@ def test_healthy_week_with_a_marked_field_sends_no_objector_and_raises_no_alarm(
     print(f"{content}, {naming}: {price}, after {len(history.opt_in_days)} opt-ins.")  # noqa: T201
 
 
+@pytest.mark.soak_except("changes-month name-faulty", "list-https-faulty")
 @pytest.mark.parametrize(
     "events", [pytest.param(HARMLESS, marks=pytest.mark.soak), HARMLESS + FAULTS], ids=["healthy", "faulty"]
 )

@@ -14,7 +14,6 @@ from tests.support.audit import find_violations
 from tests.support.console.pages import submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, preview_and_confirm, run_imports
-from tests.support.scale import soak_except
 from tests.support.sources import ERROR_PAGE, PEOPLE, MakeOffice, Office, Upload, at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -61,6 +60,7 @@ def test_full_files_that_keep_the_old_year_are_reported_until_one_is_current(mak
     assert (TOO_OLD in read_attention(office), office.catch_up_and_send()) == (False, PEOPLE[7:])
 
 
+@pytest.mark.soak_except("overwritten")
 @pytest.mark.parametrize("naming", ["numbered", "overwritten", "https"])
 def test_clock_that_falls_back_is_reported_after_the_hours_to_wait(naming: str, make_office: MakeOffice) -> None:
     office = make_office("full", naming)
@@ -89,7 +89,8 @@ def test_warning_of_a_missing_file_gives_way_to_that_of_old_ones(make_office: Ma
     assert TOO_OLD in text_of(office.user.get(find_warning_url(office)))
 
 
-@pytest.mark.parametrize("content", soak_except({"changes"}, ["full", "changes"]))
+@pytest.mark.soak_except("one contact is-changes")
+@pytest.mark.parametrize("content", ["full", "changes"])
 @pytest.mark.parametrize("uploaded", [PEOPLE[3:], PEOPLE[3:4]], ids=["all is dropped", "one contact is"])
 def test_constant_modification_time_is_reported_once_it_drops_data(
     content: str, uploaded: list[str], make_office: MakeOffice
@@ -181,6 +182,7 @@ def test_repaired_or_repeated_file_is_not_taken_for_an_overwritten_one(make_offi
     assert FeedKind.SOURCE_STALLED not in office.list_alarms()
 
 
+@pytest.mark.soak_except("changes-dated-True")
 @pytest.mark.parametrize(
     ("content", "naming", "is_new_sync"),
     [

@@ -21,7 +21,6 @@ from tests.support.contacts import import_text, preview_and_confirm, queue, run_
 from tests.support.factories import ContactFieldFactory
 from tests.support.queries import reload
 from tests.support.recovery import recover
-from tests.support.scale import soak_except
 from tests.support.sources import ERROR_PAGE, PEOPLE, MakeOffice, Office, Upload, at
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
@@ -117,6 +116,7 @@ def test_dismissal_during_a_build_does_not_skip_the_files_behind(
     assert office.catch_up_and_send(job) == without(0, 2)
 
 
+@pytest.mark.soak_except("objections")
 @pytest.mark.parametrize("content", ["objections", "full"])
 def test_file_that_is_removed_between_two_tries_holds_exports_until_it_is_back(
     content: str, make_office: MakeOffice
@@ -283,7 +283,8 @@ def test_file_that_a_mailbox_removes_on_reading_survives_an_interruption(make_of
     assert (office.catch_up_and_send(), office.list_alarms()) == (without(0, 1, 3), [])
 
 
-@pytest.mark.parametrize("naming", soak_except({"https"}, ["overwritten", "https"]))
+@pytest.mark.soak_except("https")
+@pytest.mark.parametrize("naming", ["overwritten", "https"])
 def test_new_changes_under_one_name_are_refused(naming: str, make_office: MakeOffice) -> None:
     office = make_office("objections", naming)
     url = f"/admin/imports/files/{Sync.objects.get().id}/"
@@ -331,7 +332,8 @@ def test_withdrawal_outlasts_the_file_that_was_written_before_it(make_office: Ma
     assert office.catch_up_and_send() == without(0, 1, 9)
 
 
-@pytest.mark.parametrize("naming", soak_except({"month name"}, ["dated", "month name"]))
+@pytest.mark.soak_except("month name")
+@pytest.mark.parametrize("naming", ["dated", "month name"])
 def test_late_changes_bring_their_own_opt_outs_and_undo_none(naming: str, make_office: MakeOffice) -> None:
     office = make_office("changes", naming)
     office.day = 3
@@ -366,6 +368,7 @@ def test_repaired_part_keeps_its_place_among_the_parts_of_its_day(make_office: M
     assert office.catch_up_and_send() == without(0, 20, 21)
 
 
+@pytest.mark.soak_except("changes")
 @pytest.mark.parametrize("content", ["full", "changes"])
 def test_late_repair_without_a_known_time_waits(content: str, make_office: MakeOffice) -> None:
     office = make_office(content, "numbered")
@@ -420,12 +423,10 @@ def test_file_grows_old_while_it_waits_for_confirmation(make_office: MakeOffice)
     assert (office.catch_up_and_send(), office.list_problems()) == (None, [])
 
 
+@pytest.mark.soak_except("full-dated", "changes-overwritten")
 @pytest.mark.parametrize(
     ("content", "naming"),
-    soak_except(
-        {("full", "dated"), ("changes", "numbered"), ("changes", "overwritten"), ("full", "https")},
-        product(["full", "changes"], ["dated", "numbered", "overwritten", "https"]),
-    ),
+    list(product(["full", "changes"], ["dated", "numbered", "overwritten", "https"])),
 )
 def test_old_file_that_is_uploaded_again_undoes_nothing(content: str, naming: str, make_office: MakeOffice) -> None:
     office = make_office(content, naming)
@@ -439,7 +440,8 @@ def test_old_file_that_is_uploaded_again_undoes_nothing(content: str, naming: st
     assert office.catch_up_and_send() == without(0, 1, 2)
 
 
-@pytest.mark.parametrize("naming", soak_except({"numbered"}, ["dated", "numbered"]))
+@pytest.mark.soak_except("numbered")
+@pytest.mark.parametrize("naming", ["dated", "numbered"])
 def test_repaired_file_keeps_its_place(naming: str, make_office: MakeOffice) -> None:
     office = make_office("changes", naming)
     fetch(office, 1, ERROR_PAGE)
@@ -478,6 +480,7 @@ def test_skipped_file_that_is_uploaded_again_does_not_hide_a_late_one(make_offic
     assert (office.catch_up_and_send(), office.list_problems()) == (PEOPLE[2:], [])
 
 
+@pytest.mark.soak_except("full")
 @pytest.mark.parametrize("content", ["full", "changes"])
 def test_merge_of_one_contact_does_not_make_old_data_current(content: str, make_office: MakeOffice) -> None:
     office = make_office(content, "dated")
@@ -496,7 +499,8 @@ def test_merge_of_one_contact_does_not_make_old_data_current(content: str, make_
 # A harmless event needs no person.
 
 
-@pytest.mark.parametrize("naming", soak_except({"overwritten"}, ["dated", "overwritten", "https"]))
+@pytest.mark.soak_except("changes--overwritten")
+@pytest.mark.parametrize("naming", ["dated", "overwritten", "https"])
 @pytest.mark.parametrize(
     ("content", "text"), [("changes", ""), ("changes", "external_id,consent\n"), ("objections", "")]
 )
@@ -546,7 +550,8 @@ def test_run_that_is_interrupted_on_our_side_starts_again(event: str, make_offic
     assert (office.catch_up_and_send(job), office.list_alarms()) == (without(0, 1), [])
 
 
-@pytest.mark.parametrize("naming", soak_except({"overwritten"}, ["https", "overwritten"]))
+@pytest.mark.soak_except("overwritten")
+@pytest.mark.parametrize("naming", ["https", "overwritten"])
 def test_short_outage_is_tried_again_while_other_imports_pass(naming: str, make_office: MakeOffice) -> None:
     office = make_office("objections", naming)
     office.source.go_down()
@@ -563,6 +568,7 @@ def test_short_outage_is_tried_again_while_other_imports_pass(naming: str, make_
     assert (office.catch_up_and_send(job), office.list_alarms()) == (without(0, 1), [])
 
 
+@pytest.mark.soak_except("list")
 @pytest.mark.parametrize("content", ["objections", "list", "changes"])
 def test_empty_file_of_additions_has_no_rows(content: str, make_office: MakeOffice) -> None:
     office = make_office(content, "dated")
@@ -573,6 +579,7 @@ def test_empty_file_of_additions_has_no_rows(content: str, make_office: MakeOffi
     assert (office.catch_up_and_send(), office.list_alarms()) == (without(0, 3), [])
 
 
+@pytest.mark.soak_except("objections")
 @pytest.mark.parametrize("content", ["objections", "list"])
 def test_late_file_that_only_adds_is_imported(content: str, make_office: MakeOffice) -> None:
     office = make_office(content, "dated")
@@ -591,6 +598,7 @@ def test_late_run_needs_nobody_if_its_file_is_still_there(make_office: MakeOffic
     assert (office.catch_up_and_send(), office.list_alarms()) == (without(0, 1), [])
 
 
+@pytest.mark.soak_except("objections")
 @pytest.mark.parametrize("content", ["objections", "list"])
 def test_crm_may_flag_those_who_were_left_out_already(content: str, make_office: MakeOffice) -> None:
     office = make_office(content, "dated")
@@ -604,7 +612,8 @@ def test_crm_may_flag_those_who_were_left_out_already(content: str, make_office:
     assert office.catch_up_and_send() == PEOPLE[12:]
 
 
-@pytest.mark.parametrize("naming", soak_except({"https"}, ["dated", "https"]))
+@pytest.mark.soak_except("https")
+@pytest.mark.parametrize("naming", ["dated", "https"])
 def test_new_password_and_time_keep_the_confirmed_mapping(naming: str, make_office: MakeOffice) -> None:
     office = make_office("full", naming)
     office.source.put(1)

@@ -23,7 +23,6 @@ from tests.support.factories import ExportFactory
 from tests.support.obedient_users.screen import Screen
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
-from tests.support.scale import soak_except
 from tests.support.sftp.troubles import TroubledServer, run_troubled_server
 from tests.support.worker import LocalWorker
 
@@ -80,9 +79,10 @@ def replace_all_that_is_offered(approver: RoleClient, worker: LocalWorker) -> No
         worker.run(job)
 
 
+@pytest.mark.soak_except("without its middle", "ticks and crosses")
 @pytest.mark.parametrize(
     "case",
-    soak_except({"three more were sent since", "without its middle", "an old all", "ticks and crosses"}, REPLIES),
+    REPLIES,
 )
 def test_imperfect_reply_leads_to_each_file_once(
     server: TroubledServer, tenant: Tenant, staff: RoleClient, local_worker: LocalWorker, case: str

@@ -154,6 +154,7 @@ def is_accepted(web_client: RoleClient, job: ExportJob, action: str) -> bool:
     return b'id="action-form"' in page.content and b"Record my request" not in page.content
 
 
+@pytest.mark.soak_except("statuses")
 @pytest.mark.parametrize(
     ("cases", "roles"),
     [
@@ -239,6 +240,7 @@ def read_records(job: ExportJob) -> dict[str, object]:
     }
 
 
+@pytest.mark.soak_except("Export viewers", "Export operators", "Reconciliation staff")
 @pytest.mark.parametrize(
     ("role", "cases"),
     [

@@ -15,7 +15,7 @@ from tests.support.faults.wire_proxy import WireProxy
 from tests.support.obedient_users.screen import Screen
 from tests.support.obedient_users.simulation import CAMPAIGNS, Fault, Servers, simulate
 from tests.support.obedient_users.truth import ASKING, CANCELLING, OWNERSHIP, REPLACING, SENDING, STARTING
-from tests.support.scale import SCALE, SEED, soak_except
+from tests.support.scale import SCALE, SEED
 from tests.support.worker import LocalWorker
 
 pytestmark = [
@@ -65,6 +65,7 @@ def test_obedient_users_send_each_campaign_for_one_audience_exactly_once(servers
     simulate(servers, SEED, faults, campaigns=CAMPAIGNS)
 
 
+@pytest.mark.soak_except("nobody_asks-*")
 @pytest.mark.parametrize(
     ("fault", "subject"),
     [
@@ -85,17 +86,15 @@ def test_obedient_users_read_nothing_false_and_need_only_a_plain_yes(
     assert subject in truth.checked, "No page made such a claim. Has its wording changed?"
 
 
+@pytest.mark.soak_except("cancelled_while_publishing")
 @pytest.mark.parametrize(
     "faults",
-    soak_except(
-        [[Fault.CANCELLED_WHILE_PUBLISHING]],
-        [
-            [Fault.CANCELLED_WHILE_PUBLISHING],
-            [Fault.CANCELLED_TOO_LATE],
-            [Fault.CANCELLED_WHILE_UPLOADING],
-            [Fault.BUILD_FAILS, Fault.CANCELLED_WHILE_UPLOADING],
-        ],
-    ),
+    [
+        [Fault.CANCELLED_WHILE_PUBLISHING],
+        [Fault.CANCELLED_TOO_LATE],
+        [Fault.CANCELLED_WHILE_UPLOADING],
+        [Fault.BUILD_FAILS, Fault.CANCELLED_WHILE_UPLOADING],
+    ],
     ids=name_history,
 )
 def test_obedient_users_have_a_file_deleted_that_was_cancelled_too_late_and_send_no_other(
@@ -114,6 +113,7 @@ def simulate_outage(servers: Servers, faults: list[Fault]) -> None:
     )
 
 
+@pytest.mark.soak
 def test_forms_for_several_send_nothing_twice_if_the_partner_looks_only_in_the_folder(servers: Servers) -> None:
     simulate_outage(
         servers, [Fault.BREAKS_AFTER_PUBLISHING, Fault.FILE_STAYS_IN_FOLDER, Fault.BREAKS_BEFORE_PUBLISHING]

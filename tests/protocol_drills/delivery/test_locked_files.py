@@ -26,6 +26,7 @@ def partner(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[TestPart
         yield running.with_terms(may_read=True)
 
 
+@pytest.mark.soak_except("Scanned-direct", "ScannedExclusively-rename")
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
 def test_connection_test_passes_and_so_does_a_delivery(partner: TestPartner, publishing: str) -> None:
     report, changes = get_advice(partner, publishing=publishing)

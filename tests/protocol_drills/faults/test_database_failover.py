@@ -142,6 +142,7 @@ def assert_delivered_once(partner: GatedPartner, *jobs: ExportJob) -> None:
     assert all(partner.recipient.has_authorized_file(job) for job in jobs)
 
 
+@pytest.mark.soak
 def test_synchronous_failover_needs_nobody(
     stack: Stack, cluster: Cluster, partner: PartnerAccount, spool: Path
 ) -> None:
@@ -215,6 +216,7 @@ def test_url_with_several_hosts_leads_to_the_writable_server(alias: str, stack: 
             assert cursor.fetchone() == (old if alias == "auditor" else new,)
 
 
+@pytest.mark.soak_except("options0")
 @pytest.mark.parametrize("options", [{}, {"target_session_attrs": "read-write"}])
 def test_commands_work_although_the_first_of_several_hosts_is_read_only(
     options: dict[str, str], cluster: Cluster, tmp_path: Path

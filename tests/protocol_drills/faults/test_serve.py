@@ -66,6 +66,7 @@ def is_running(process: psutil.Process) -> bool:
     return False
 
 
+@pytest.mark.soak
 def test_processes_that_keep_crashing_are_reported(stack: Stack, recipient: Recipient, spool: Path) -> None:
     crashing = ("bulk", "dispatcher", "beat")
     killed: set[str] = set()
