@@ -116,8 +116,9 @@ class NoBuildError(DevstackError):
             remedy = f"Run this command, and try again:\n\n    {command}"
         super().__init__(
             f"This needs {needed}, which neither this machine nor conda-forge could provide. {remedy}\n\n"
-            f"To accept third parties' builds, which can lag behind security fixes, set {SOURCE_VARIABLE}=wheels. "
-            f"{GUIDE}"
+            "If the system's packages are too old, take newer ones from the makers' own repositories. "
+            f"With {SOURCE_VARIABLE}=wheels, both a new database and the broker run on third parties' builds instead, "
+            f"which can lag behind security fixes. {GUIDE}"
         )
 
 

@@ -4,6 +4,7 @@ py-rattler reads none of those tools' settings.
 """
 
 import os
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -17,65 +18,63 @@ _SYSTEM_CERTIFICATES = {"truststore", "<system>"}
 
 
 class CondaSettings(NamedTuple):
-    """The settings, in the terms of py-rattler.
+    """The settings that concern a download from conda-forge.
 
     Attributes:
         channels: The URLs of conda-forge's mirrors, or else its name.
-        variables: The environment variables that name the proxy and the certificates.
+        proxies: The URL of a proxy for each scheme or host, as the library `requests` takes them.
+        certificates: A file or directory with the trusted authorities, unless they are the system's.
     """
 
     channels: list[str]
-    variables: dict[str, str]
+    proxies: dict[str, str]
+    certificates: Path | None
     verifies_tls: bool
 
 
 def read_conda_settings() -> CondaSettings:
     """Return the settings. Raise ValueError if a file is invalid or missing."""
-    options = _read_options()
+    channels = [CHANNEL]
+    proxies: dict[str, str] = {}
+    ssl_verify = "true"
+    for options in _list_options():
+        channels = _list_mirrors(options) or channels
+        proxies |= options.get("proxy_servers", {})
+        ssl_verify = str(options.get("ssl_verify", ssl_verify))
 
-    variables = {}
-    for scheme, proxy in options.get("proxy_servers", {}).items():
-        if scheme in {"http", "https"} and proxy:
-            variables[f"{scheme}_proxy"] = variables[f"{scheme.upper()}_PROXY"] = proxy
-
-    # The option is either a switch or the path of the certificates.
-    ssl_verify = str(options.get("ssl_verify", True))
-    certificates = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
-    if ssl_verify.lower() not in _SWITCHES.keys() | _SYSTEM_CERTIFICATES:
-        certificates = ssl_verify
-    if certificates:
-        path = Path(certificates).expanduser()
-        if not path.exists():
-            raise ValueError(f"The certificates for conda-forge should be in {path}, which is missing.")
-        variables["SSL_CERT_DIR" if path.is_dir() else "SSL_CERT_FILE"] = str(path)
-
-    return CondaSettings(_list_channels(options), variables, _SWITCHES.get(ssl_verify.lower(), True))
+    return CondaSettings(channels, proxies, _find_certificates(ssl_verify), _SWITCHES.get(ssl_verify.lower(), True))
 
 
-def _list_channels(options: dict[str, Any]) -> list[str]:
+def _list_mirrors(options: dict[str, Any]) -> list[str]:
     for name in ("mirrored_channels", "custom_multichannels"):
         if urls := options.get(name, {}).get(CHANNEL):
             return list(urls)
     if server := options.get("custom_channels", {}).get(CHANNEL) or options.get("channel_alias"):
         return [server.rstrip("/").removesuffix(f"/{CHANNEL}") + f"/{CHANNEL}"]
-    return [CHANNEL]
+    return []
 
 
-def _read_options() -> dict[str, Any]:
-    """Merge the files, and then the environment variables, as conda does."""
-    options: dict[str, Any] = {}
+def _find_certificates(ssl_verify: str) -> Path | None:
+    """Return the certificates' path. The option `ssl_verify` is either that or a switch."""
+    name = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
+    if ssl_verify.lower() not in _SWITCHES.keys() | _SYSTEM_CERTIFICATES:
+        name = ssl_verify
+    if not name:
+        return None
+    path = Path(name).expanduser()
+    if not path.exists():
+        raise ValueError(f"The certificates for conda-forge should be in {path}, which is missing.")
+    return path
+
+
+def _list_options() -> Iterator[dict[str, Any]]:
+    """Yield the options of each file, and then those of the environment. Later ones take precedence."""
     for file in _list_files():
-        for name, value in _read_file(file).items():
-            if isinstance(value, dict):
-                options[name] = options.get(name, {}) | value
-            elif value is not None:
-                options[name] = value
-
-    for name in ("channel_alias", "ssl_verify"):
-        for tool in ("CONDA", "MAMBA"):
+        yield {name: value for name, value in _read_file(file).items() if value is not None}
+    for tool in ("CONDA", "MAMBA"):
+        for name in ("channel_alias", "ssl_verify"):
             if value := os.environ.get(f"{tool}_{name.upper()}"):
-                options[name] = value
-    return options
+                yield {name: value}
 
 
 def _read_file(file: Path) -> dict[str, Any]:
@@ -87,7 +86,7 @@ def _read_file(file: Path) -> dict[str, Any]:
 
 
 def _list_files() -> list[Path]:
-    """Return the files that exist, with the one that takes precedence last."""
+    """Return the files that exist, from the most general to the most specific."""
     home = Path(os.path.expanduser("~"))  # noqa: PTH111 - Path.home() fails for a user without a home
     configuration = Path(os.environ.get("XDG_CONFIG_HOME") or home / ".config")
 

@@ -55,13 +55,16 @@ def install_from_conda(package: str, major: int, account: Mapping[str, Any], *, 
     return [prefix / "bin"]
 
 
-def list_conda_prefixes(package: str) -> list[Path]:
-    """Return the installed environments of a package's major versions that this user may update."""
-    prefixes = []
+def list_conda_prefixes(package: str, in_use: Path | None) -> list[Path]:
+    """Return the environments of a package's major versions that this user may update, and the one that is `in_use`.
+
+    That one can be elsewhere, such as in the clone that created the installation.
+    """
+    prefixes = {in_use} if in_use else set()
     for parent in (SERVERS_DIRECTORY, SHARED_SERVERS_DIRECTORY):
         if os.access(parent, os.W_OK):
-            prefixes += [prefix for prefix in sorted(parent.glob(f"{package}-*[0-9]")) if _is_installed(prefix)]
-    return prefixes
+            prefixes.update(parent.glob(f"{package}-*[0-9]"))
+    return sorted(filter(_is_installed, prefixes))
 
 
 def update_from_conda(prefix: Path, program: str) -> list[str]:
@@ -105,6 +108,7 @@ def _download_environment(spec: str, prefix: Path) -> Iterator[Path]:
 
 def _replace(prefix: Path, environment: Path) -> None:
     """Move a downloaded environment to `prefix`. The old one is deleted with the download's directory."""
+    os.sync()  # After a power failure, an environment that is in place must be whole.
     if prefix.exists():
         prefix.rename(environment.with_name("old"))
     environment.rename(prefix)

@@ -33,8 +33,8 @@ RAW_RECORDS: Final = (
 )
 SERVER_COMMANDS: Final = {
     "update": format_command("update_servers"),
-    "backup": format_command("backup", "move.zip"),
-    "restore": format_command("restore", "move.zip"),
+    "backup": format_command("backup", "run-data-move.zip"),
+    "restore": format_command("restore", "run-data-move.zip"),
 }
 
 

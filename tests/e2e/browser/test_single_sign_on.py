@@ -108,7 +108,7 @@ def test_stranger_with_the_same_subject_at_another_issuer_is_rejected(
 
 @pytest.mark.soak
 @pytest.mark.usefixtures("provider")
-@pytest.mark.parametrize(("anns_subject", "bobs_subject"), [pytest.param("7", "8", marks=pytest.mark.soak), ("8", "7")])
+@pytest.mark.parametrize(("anns_subject", "bobs_subject"), [("7", "8"), ("8", "7")])
 def test_team_moves_to_another_provider_by_email_address(
     open_tab: OpenTab,
     settings: Any,

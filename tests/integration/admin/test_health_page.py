@@ -126,7 +126,7 @@ def test_health_names_the_versions_that_are_running(
 @pytest.mark.parametrize(
     ("builds", "advice", "wrong_advice"),
     [
-        (("postgres=wheels", "broker=system"), "stop it, and run make backup TO=move.zip", "install Valkey or Redis"),
+        (("postgres=wheels", "broker=system"), "run make backup TO=run-data-move.zip", "install Valkey or Redis"),
         (("postgres=system", "broker=wheels"), "install Valkey or Redis", "move.zip"),
         (("postgres=conda", "broker=conda"), "run manage.py update_servers", "can lag"),
     ],

@@ -1,6 +1,7 @@
 """Downloads from a mirror of conda-forge obey the user's conda settings, and an update never leaves a worse server."""
 
 import io
+import os
 import platform
 import shutil
 import socket
@@ -9,13 +10,14 @@ from collections.abc import Iterator
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from unittest.mock import patch
 from urllib.parse import urlsplit
 
 import pytest
 from django.core.management import CommandError, call_command
 
 from config.embedded import installers
-from config.embedded.builds import BROKER, POSTGRES, NoBuildError, choose_build
+from config.embedded.builds import BROKER, POSTGRES, NoBuildError, choose_build, save_origin
 from config.embedded.conda_settings import read_conda_settings
 from config.embedded.processes import identify_file
 from exports.support.server_sources import Source
@@ -82,6 +84,11 @@ def test_mirror_is_read_from_condarc(
 
 
 def test_later_conda_settings_take_precedence(machine: BareMachine, monkeypatch: pytest.MonkeyPatch) -> None:
+    (machine.root / "miniforge").mkdir()
+    (machine.root / "miniforge/.condarc").write_text("mirrored_channels: {conda-forge: ['https://default.example']}")
+    monkeypatch.setenv("CONDA_EXE", str(machine.root / "miniforge/bin/conda"))
+    assert read_conda_settings().channels == [machine.channel.packages.parent.as_uri()]
+
     (machine.root / ".mambarc").write_text("channel_alias: https://mamba.example")
     assert read_conda_settings().channels == ["https://mamba.example/conda-forge"]
 
@@ -119,13 +126,13 @@ def test_second_mirror_is_used_if_the_first_fails(machine: BareMachine) -> None:
     assert choose_build(POSTGRES).source is Source.CONDA
 
 
-@pytest.mark.parametrize("is_in_condarc", [True, False])
+@pytest.mark.parametrize("key", ["http", "http://127.0.0.1", ""])
 def test_download_goes_through_the_proxy(
-    machine: BareMachine, mirror_port: int, monkeypatch: pytest.MonkeyPatch, *, is_in_condarc: bool
+    machine: BareMachine, mirror_port: int, monkeypatch: pytest.MonkeyPatch, key: str
 ) -> None:
     condarc = f"channel_alias: http://127.0.0.1:{CLOSED_PORT}\n"
-    if is_in_condarc:
-        condarc += f"proxy_servers: {{http: 'http://127.0.0.1:{mirror_port}'}}"
+    if key:
+        condarc += f"proxy_servers: {{'{key}': 'http://127.0.0.1:{mirror_port}'}}"
     else:
         monkeypatch.setenv("http_proxy", f"http://127.0.0.1:{mirror_port}")
     machine.condarc.write_text(condarc)
@@ -227,8 +234,27 @@ def test_update_takes_no_older_version_from_a_mirror_that_lags(machine: BareMach
     assert choose_build(POSTGRES).version == "18.6"
 
 
+def test_update_finds_the_installations_server_elsewhere_and_uses_its_proxy(
+    machine: BareMachine, mirror_port: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    machine.run_data.mkdir()
+    build = choose_build(POSTGRES)
+    save_origin(machine.run_data, POSTGRES, build)
+    moved = machine.root / "installed command"
+    shutil.copytree(machine.servers, moved, symlinks=True, ignore=shutil.ignore_patterns("postgresql-*"))
+    monkeypatch.setattr(installers, "SERVERS_DIRECTORY", moved)
+    machine.channel.add_postgres("18.7")
+    machine.condarc.write_text(f"channel_alias: http://127.0.0.1:{CLOSED_PORT}")
+    (machine.run_data / "settings.env").write_text(f"http_proxy=http://127.0.0.1:{mirror_port}")
+
+    with patch.dict(os.environ):
+        update_servers()
+
+    assert "18.7" in build.program.read_text()
+
+
 def test_update_downloads_nothing_if_no_server_came_from_conda(machine: BareMachine) -> None:
-    assert "nothing to update" in update_servers()
+    assert "Found no server" in update_servers()
     assert machine.list_downloads() == []
 
 

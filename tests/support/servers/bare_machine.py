@@ -71,12 +71,14 @@ class BareMachine:
         self.servers = root / "servers"
         self.channel = Channel(root / "mirror")
         self.condarc = root / ".condarc"
+        self.run_data = root / "installation"
         self._downloads = []
 
         for name in list(os.environ):
             if name.upper().startswith(("CONDA", "MAMBA", "XDG_", "EMBEDDED_")) or name.upper().endswith("_PROXY"):
                 monkeypatch.delenv(name)
         monkeypatch.setenv("HOME", str(root))
+        monkeypatch.setenv("RUN_DIR", str(self.run_data))
         monkeypatch.setenv("PATH", str(self.bin))
         self.condarc.write_text(f"channel_alias: {self.channel.root.as_uri()}")
 
