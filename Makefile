@@ -5,8 +5,8 @@
 .DEFAULT_GOAL := help
 
 PYTHON := .venv/bin/python
-# Each pytest process starts its own servers. The slow tests often wait, so five processes suit even two cores.
-PROCESSES := 5
+# Each pytest process starts its own servers. The slow tests often wait, so four processes suit even two cores.
+PROCESSES := 4
 PARALLEL = -n $(PROCESSES)
 # Without this option, pytest collects only the folders of `make test`.
 ALL_FOLDERS := -o testpaths=tests
@@ -22,12 +22,12 @@ help:
 	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
 	@echo "make dev           Run the demo with a console that reloads when you save a file"
 	@echo "make test          Test the protocol, and one path through every other feature (ARGS=... goes to pytest)"
-	@echo "make test-all      Also run all further cases, drills and browser jobs"
+	@echo "make test-all      Also run the further cases, drills and browser jobs, as CI does"
 	@echo "make test-unit     Run the tests that need no servers"
 	@echo "make test-image    Build the image with Docker or Podman, and deliver one export with it"
 	@echo "make coverage      Run all tests and report branch coverage"
 	@echo "make mutants       Remove each safety guard in turn, and check that a test fails"
-	@echo "make soak          Run the long fault-injection tests and drills (SCALE=... enlarges them)"
+	@echo "make soak          Run the long drills, and the cases that CI leaves out (SCALE=... enlarges them)"
 	@echo "make bench         Run the benchmarks (PART=... selects parts, ARGS=--help lists options)"
 	@echo "make docs          Build the documentation in site/"
 	@echo "make dist          Build the wheel and the sdist in dist/"

@@ -49,8 +49,11 @@ def pytest_xdist_auto_num_workers() -> int:
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Run the slow tests first, so that parallel processes finish at about the same time."""
-    items.sort(key=lambda item: item.get_closest_marker("processes") is None)
+    """Run the slow tests first, so that parallel processes finish at about the same time.
+
+    A mutant's run ends at its first failure, so there the cases that CI runs come before those of the soak.
+    """
+    items.sort(key=lambda item: (bool(item.get_closest_marker("soak")), not item.get_closest_marker("processes")))
 
 
 def pytest_collection_finish() -> None:

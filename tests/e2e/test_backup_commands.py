@@ -189,6 +189,7 @@ def test_setup_and_backup_do_not_rely_on_the_defaults_of_the_server(target: dict
     assert "Wrote" in manage(settings, "backup", tmp_path)
 
 
+@pytest.mark.soak
 def test_encrypted_backup_can_be_restored_only_with_the_private_key(
     source: dict[str, str], target: dict[str, str], tmp_path: Path
 ) -> None:

@@ -172,6 +172,7 @@ def test_untrusted_database_server_certificate_is_rejected(installation: Install
     assert "certificate verify failed" in result.stderr
 
 
+@pytest.mark.soak_except("web-expected0", "beat-expected3")
 @pytest.mark.parametrize(
     ("name", "expected"),
     [

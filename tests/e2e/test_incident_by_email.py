@@ -122,6 +122,7 @@ def test_unknown_outcome_is_reconciled_and_replaced(mail: MailServer, tenant: Te
     assert count_mails(mail).keys() <= {"rosa", "rudi", "ruth", "olga", "alice"}
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("processes", ["web worker maintenance dispatcher"])  # Without beat, recovery waits for us.
 def test_held_export_is_released_from_the_operators_email(
     mail: MailServer, tenant: Tenant, partner: PartnerAccount

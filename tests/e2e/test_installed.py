@@ -23,6 +23,7 @@ GUNICORN_CMD_ARGS='--pid web.pid'
 """
 
 
+@pytest.mark.soak
 def test_installed_command_delivers_and_keeps_its_data_in_the_working_directory(
     partner: PartnerAccount, tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:

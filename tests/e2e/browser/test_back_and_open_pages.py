@@ -106,6 +106,7 @@ def test_back_without_javascript_gives_a_form_that_sends_nobody(
     assert ExportJob.objects.count() == 1
 
 
+@pytest.mark.soak
 def test_back_and_reload_keep_the_conditions_of_a_new_export(owner: BrowserTab, printer: Destination) -> None:
     page = owner.open(START)
     add_condition(page, 1, "City", "Berlin")
@@ -158,6 +159,7 @@ def test_button_drops_its_number_when_the_selection_changes(owner: BrowserTab) -
     expect(page.locator("#start")).to_have_text("Start the export")
 
 
+@pytest.mark.soak
 def test_back_after_a_second_file_starts_no_third(owner: BrowserTab, printer: Destination) -> None:
     page = owner.open(repeat_url(ExportFactory.create(destination=printer, completed=True)))
     send_rows(page)
@@ -174,6 +176,7 @@ def test_back_after_a_second_file_starts_no_third(owner: BrowserTab, printer: De
     assert ExportJob.objects.count() == 2
 
 
+@pytest.mark.soak
 def test_back_after_saving_a_schedule_adds_no_other(owner: BrowserTab, printer: Destination) -> None:
     page = owner.open(reverse("admin:exports_schedule_add"))
     page.get_by_label("Days").select_option("Monday")
@@ -197,6 +200,7 @@ def test_back_after_saving_a_schedule_adds_no_other(owner: BrowserTab, printer: 
     assert Schedule.objects.get().destination == printer
 
 
+@pytest.mark.soak
 def test_back_and_reload_keep_the_conditions_of_a_contract_and_of_a_search(
     owner: BrowserTab, printer: Destination
 ) -> None:
@@ -319,6 +323,7 @@ def test_countdown_claims_nothing_past_its_end_if_the_server_is_unreachable(
     expect(page.get_by_label("Reason")).to_have_value("Wrong list")
 
 
+@pytest.mark.soak
 def test_plan_of_a_bulk_cancellation_follows_its_exports(
     owner: BrowserTab, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
@@ -346,6 +351,7 @@ def test_page_without_updates_says_how_old_it_is(owner: BrowserTab, printer: Des
     owner.check_accessibility("dated-page")
 
 
+@pytest.mark.soak_except("/admin/exports/exportjob/-False")
 @pytest.mark.parametrize(("path", "shows_all"), [(EXPORTS, False), ("/admin/attention/", True)])
 def test_open_list_keeps_its_organization_after_a_link_about_another(
     owner: BrowserTab, printer: Destination, path: str, *, shows_all: bool

@@ -11,6 +11,7 @@ from tests.support.factories import ExportFactory
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
+@pytest.mark.soak
 def test_list_under_the_pointer_does_not_claim_to_be_live(operator, approved_destination):
     ExportFactory.create(destination=approved_destination)
     page = operator.open(EXPORTS)

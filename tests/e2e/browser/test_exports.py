@@ -42,6 +42,7 @@ def expect_cancelled(page: Page) -> None:
     expect(page.locator("#state")).to_contain_text("Nothing was sent.")
 
 
+@pytest.mark.soak
 def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
     operator: BrowserTab, destination: Destination
 ) -> None:
@@ -113,6 +114,7 @@ def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTa
     assert page.evaluate("document.activeElement.id") == "id_reason"
 
 
+@pytest.mark.soak
 def test_live_update_preserves_text_selection(operator: BrowserTab, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, running=True)
     page = operator.open(get_url(export))
@@ -232,6 +234,7 @@ def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, des
     assert last_row.evaluate("row => row.getBoundingClientRect().bottom") <= 800
 
 
+@pytest.mark.soak
 def test_export_list_shows_a_message_when_the_session_expires(operator: BrowserTab, destination: Destination) -> None:
     ExportFactory.create(destination=destination)
     page = operator.open(LIST)
@@ -264,6 +267,7 @@ def test_filtering_and_canceling_work_without_javascript(
     expect_cancelled(page)
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_user_can_start_an_export_and_run_it_again(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, *, has_scripts: bool
@@ -322,6 +326,7 @@ def test_new_schedule_shows_next_runs(
     ann.check_accessibility("schedule")
 
 
+@pytest.mark.soak
 def test_new_export_asks_about_the_same_mailing_on_submission(
     operator: BrowserTab, approved_destination: Destination
 ) -> None:
@@ -382,6 +387,7 @@ def test_cancellation_page_refreshes_to_show_the_final_status(  # noqa: PLR0917 
     assert bool(recipient.list_files()) is (status == Status.COMPLETED)
 
 
+@pytest.mark.soak_except("*other export")
 @pytest.mark.parametrize(
     ("colleague", "label"),
     [

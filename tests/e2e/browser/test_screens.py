@@ -117,6 +117,7 @@ def replace_despite_the_risk(tab: BrowserTab, reason: str) -> ExportJob:
     return ExportJob.objects.exclude(replaces_job_id=None).latest("created_at")
 
 
+@pytest.mark.soak
 def test_cancelling_in_time_and_too_late(
     team: Team, tenant: Tenant, server: TroubledServer, send: Callable[[ExportJob], ExportJob]
 ) -> None:
@@ -348,7 +349,6 @@ def test_bucket_that_refuses_and_then_loses_its_response(
     look(team.visit("tom", job, "replace"), "bucket-replace", "may already have this file")
 
 
-@pytest.mark.soak
 def test_review_after_a_restore_sends_only_what_was_chosen(
     open_tab: OpenTab, tenant: Tenant, server: TroubledServer, tmp_path: Path, send: Callable[[ExportJob], ExportJob]
 ) -> None:

@@ -121,6 +121,7 @@ def provider(settings: Any) -> Iterator[None]:
         yield
 
 
+@pytest.mark.soak
 @pytest.mark.usefixtures("provider")
 def test_sso_matches_users_by_email(anonymous: BrowserTab, rita: User) -> None:
     AuthenticatorFactory.create(user=rita)
@@ -173,6 +174,7 @@ def test_outcome_form_is_saved_after_the_user_reauthenticates(
     assert reload(job).status == Status.FAILED
 
 
+@pytest.mark.soak
 def test_user_can_sign_out_other_sessions(open_tab: Callable[..., BrowserTab], rita: User) -> None:
     AuthenticatorFactory.create(user=rita)
     windows = [open_tab(None), open_tab(None)]

@@ -139,7 +139,7 @@ def open_member_page(tab: BrowserTab, member: User) -> str:
     return tab.text()
 
 
-@pytest.mark.soak_except("expired_secret-*", "other_issuer-*")
+@pytest.mark.soak_except("expired_secret-*", "refuses_userinfo-*", "other_issuer-*", "maintenance-*", "web_page-*")
 @pytest.mark.parametrize(
     ("fault", "shown", "logged"),
     [
@@ -198,6 +198,7 @@ def test_forged_refusal_is_neither_shown_nor_logged(
     assert "555-0100" not in tab.page.content() + read_logged_detail(caplog)
 
 
+@pytest.mark.soak_except("False")
 @pytest.mark.parametrize("is_required", [False, True])
 def test_password_form_is_offered_while_the_provider_is_down(
     open_tab: OpenTab, settings: Any, ann: User, caplog: pytest.LogCaptureFixture, *, is_required: bool
@@ -225,6 +226,7 @@ def test_issuer_url_may_end_with_a_slash(
     assert find_signed_in(authorize(start(open_tab(None)), "7")) == ann
 
 
+@pytest.mark.soak
 def test_client_must_be_registered_as_the_guide_says(
     open_tab: OpenTab, settings: Any, live_server_url: str, ann: User, provider: IdentityProvider
 ) -> None:
@@ -237,6 +239,7 @@ def test_client_must_be_registered_as_the_guide_says(
     assert find_signed_in(sign_in("client_secret_post")) == ann
 
 
+@pytest.mark.soak
 @pytest.mark.usefixtures("provider")
 def test_deactivated_user_is_told_so(open_tab: OpenTab, ann: User) -> None:
     authorize(start(open_tab(None)), "7")

@@ -30,6 +30,7 @@ def generated(live_server_url: str, tmp_path: Path, monkeypatch: pytest.MonkeyPa
     return import_module("openapi_client")
 
 
+@pytest.mark.soak
 def test_generated_client_does_the_work_of_a_crm(
     generated: Any, live_server_url: str, approved_destination: Destination
 ) -> None:

@@ -211,6 +211,7 @@ def test_console_listens_on_web_bind_and_shows_edits_even_after_a_syntax_error(d
     assert fetch("/admin/") == ""
 
 
+@pytest.mark.soak_except("127.0.0.1-Cannot listen on")
 @pytest.mark.parametrize(("host", "message"), [("127.0.0.1", "Cannot listen on"), ("192.0.2.1", "with one of")])
 def test_demo_refuses_an_unusable_web_bind_before_it_starts(tmp_path: Path, host: str, message: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:

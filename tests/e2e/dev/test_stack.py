@@ -34,6 +34,7 @@ def read_row(directory: Path) -> object:
         return connection.execute("SELECT answer FROM kept").fetchone()
 
 
+@pytest.mark.soak_except("15")
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
 def test_devstack_shuts_down_cleanly_on_a_stop_signal(directory: Path, number: signal.Signals) -> None:
     with run_stack(directory) as run:
@@ -46,6 +47,7 @@ def test_devstack_shuts_down_cleanly_on_a_stop_signal(directory: Path, number: s
     assert not any(is_listening(address.port) for address in listening)
 
 
+@pytest.mark.soak_except("default")
 @pytest.mark.parametrize("source", ["", "wheels"], ids=["default", "wheels"])
 def test_write_ahead_log_is_compressed_if_the_build_has_lz4(
     directory: Path, source: str, monkeypatch: pytest.MonkeyPatch
@@ -59,6 +61,7 @@ def test_write_ahead_log_is_compressed_if_the_build_has_lz4(
     assert method == ("lz4" if "lz4" in methods else "off")
 
 
+@pytest.mark.soak
 def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     with run_stack(directory) as run:
         write_row(directory)
@@ -73,6 +76,7 @@ def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     assert find_processes(directory) == []
 
 
+@pytest.mark.soak
 def test_devstack_data_survives_a_server_crash(directory: Path) -> None:
     with run_stack(directory) as run:
         write_row(directory)
@@ -102,6 +106,7 @@ def test_devstack_can_start_again_after_an_interrupted_startup(
     assert find_processes(directory) == []
 
 
+@pytest.mark.soak
 def test_two_devstacks_cannot_share_a_directory(directory: Path) -> None:
     with run_stack(directory):
         second = RunningCommand(*SERVERS, directory)
@@ -110,6 +115,7 @@ def test_two_devstacks_cannot_share_a_directory(directory: Path) -> None:
         write_row(directory)
 
 
+@pytest.mark.soak
 def test_root_can_start_a_devstack_created_by_an_ordinary_user(directory: Path, nobody: dict[str, Any]) -> None:
     directory.mkdir(mode=0o700)
     os.chown(directory, nobody["user"], nobody["group"])
@@ -120,6 +126,7 @@ def test_root_can_start_a_devstack_created_by_an_ordinary_user(directory: Path, 
         assert read_row(directory) == (42,)
 
 
+@pytest.mark.soak
 def test_devstack_keeps_the_permissions_of_private_parent_directories(private_directory: Path) -> None:
     def get_modes() -> list[tuple[int, int, int]]:
         found = [path.stat() for path in private_directory.parents]
@@ -133,6 +140,7 @@ def test_devstack_keeps_the_permissions_of_private_parent_directories(private_di
     assert get_modes() == before
 
 
+@pytest.mark.soak
 def test_devstack_reports_a_missing_database_directory(private_directory: Path, nobody: dict[str, Any]) -> None:
     assert nobody
     with run_stack(private_directory):

@@ -153,6 +153,7 @@ def test_new_session_needs_no_library_that_an_update_may_have_replaced(postgres:
         assert connection.execute("SELECT FROM pg_settings WHERE name LIKE 'plpgsql.%'").fetchall()
 
 
+@pytest.mark.soak_except("backup ends")
 @pytest.mark.parametrize("ends", [True, False], ids=["backup ends", "backup hangs"])
 def test_restart_waits_for_a_daily_backup(machine: Machine, postgres: Postgres, *, ends: bool) -> None:
     first_start = read_start_time(postgres)
@@ -176,6 +177,7 @@ def test_slow_checkpoint_is_not_cut_short(
     assert "database system was shut down at" in machine.directory.processes.get("postgres").read_output()
 
 
+@pytest.mark.soak_except("gone", "only root")
 @pytest.mark.parametrize("problem", ["gone", "not executable", "lacks a library", "next major version", "only root"])
 def test_old_server_keeps_running_until_its_program_is_usable(
     machine: Machine, postgres: Postgres, real_postgres: Path, problem: str, request: pytest.FixtureRequest

@@ -153,6 +153,7 @@ def _lose_outcome(partner: Destination) -> str:
     return f"{EXPORTS}{ExportFactory.create(destination=partner, publish_timed_out=True).id}/change/"
 
 
+@pytest.mark.soak_except("*old.", "*answer.")
 @pytest.mark.parametrize(
     ("prepare", "role", "advice"),
     [

@@ -278,6 +278,7 @@ def test_preview_shows_which_contacts_are_excluded_because_of_invalid_values(
     assert "misspelled" not in ann.get(url(destination, "selection")).content.decode()
 
 
+@pytest.mark.soak_except("latin-1-expected0")
 @pytest.mark.parametrize(
     ("encoding", "expected"), [("latin-1", ["euro", "turkish"]), ("windows-1252", ["turkish"]), ("utf-8", [])]
 )
@@ -418,6 +419,7 @@ def test_draft_needs_another_review_after_another_user_proposes_a_version(
     assert bob.post(version_url(version), {"do": "approve", "reason": "x"}).status_code == 409
 
 
+@pytest.mark.soak_except("{'host': 'evil.example'}", "{'pasted_host*")
 @pytest.mark.parametrize(
     "change", [{"host": "evil.example"}, {"port": "2222"}, {"user": "root"}, {"pasted_host_keys": OTHER_KEY}], ids=str
 )
@@ -513,6 +515,7 @@ def test_file_name_follows_compression_and_encryption(ann: RoleClient, destinati
         assert fields_of(ann.get(step))["file_name"] == expected
 
 
+@pytest.mark.soak_except("calls*.pgp")
 @pytest.mark.parametrize(
     ("name", "compression", "refusal"),
     [
@@ -557,6 +560,7 @@ def reveals(key: str, response: Any) -> bool:
     return line in response.text or ContractDraft.objects.filter(changes__icontains=line).exists()
 
 
+@pytest.mark.soak_except("button2", "button3")
 @pytest.mark.parametrize("button", [{}, {"goto": "contract_review"}, {"edit": "control_files-add"}, {"preview": "yes"}])
 def test_private_pgp_key_is_neither_stored_nor_shown(
     ann: RoleClient, destination: Destination, private_key: str, button: dict[str, str]

@@ -53,7 +53,7 @@ def follow_all(web_client: RoleClient) -> dict[str, tuple[int, str]]:
     return failed
 
 
-@pytest.mark.soak_except("Export operators", "superuser")
+@pytest.mark.soak_except("superuser")
 @pytest.mark.parametrize("group", [*GROUPS, "superuser"])
 def test_users_in_each_role_can_open_every_link_they_see(group: str) -> None:
     data = PageData()

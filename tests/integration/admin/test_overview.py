@@ -192,6 +192,7 @@ def test_proposed_contract_is_listed_until_it_is_approved(destination: Destinati
     assert "needs approval" not in overview(administrator)
 
 
+@pytest.mark.soak_except("last_author-False-Open", "co_author-True-Review")
 @pytest.mark.parametrize(
     ("username", "allows_self_approval", "action"),
     [

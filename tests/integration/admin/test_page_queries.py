@@ -75,6 +75,7 @@ def test_console_pages_make_no_inefficient_queries() -> None:
     assert find_full_scans([query for page_queries in queries.values() for query in page_queries]) == set()
 
 
+@pytest.mark.soak_except("*jobs-True", "SELECT [*] FROM tenants-False")
 @pytest.mark.parametrize(
     ("query", "is_found"),
     [

@@ -345,6 +345,7 @@ def test_bulk_dismissal_says_that_a_late_cancellation_stays(series: ExportSeries
 # A privacy request in several organizations
 
 
+@pytest.mark.soak_except("Objection")
 @pytest.mark.parametrize("kind", ["Objection", "Erasure"])
 def test_request_opens_in_the_organization_that_knows_the_person(
     series: ExportSeries, tenant: Tenant, kind: str

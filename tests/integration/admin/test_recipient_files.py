@@ -137,6 +137,7 @@ def test_pgp_key_with_damaged_armor_is_loaded(pasted: str) -> None:
     assert check_keys(pasted) == check_keys(KEY)
 
 
+@pytest.mark.soak_except("calls.json.gz.pgp")
 @pytest.mark.parametrize("name", ["calls.xlsx", "CALLS_{nnn}.XLS", "calls.json.gz.pgp"])
 def test_file_name_cannot_promise_another_format(owner: RoleClient, download: Destination, name: str) -> None:
     assert "would not open as" in text_of(submit_form(owner, url(download, "file"), file_name=name))

@@ -51,6 +51,7 @@ def test_cancellation_list_shows_outcome_user_and_reason(viewer: RoleClient, des
     assert "Cancelled while waiting ann wrong list" in text
 
 
+@pytest.mark.soak_except("/admin/exports/cancellationrequest/")
 @pytest.mark.parametrize("path", [REQUESTS, DELIVERIES])
 def test_pagination_lists_each_accessible_record_once(path: str, viewer: RoleClient, destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(51)]

@@ -45,6 +45,7 @@ def revoke(administrator: RoleClient, token: ClientToken) -> None:
     submit_form(administrator, f"/admin/exports/client/{token.client_id}/tokens/{token.prefix}/revoke/")
 
 
+@pytest.mark.soak_except("{'days_left': 30.1}-False", "*10.1}-False", "*44.9}-True", "*31}-False")
 @pytest.mark.parametrize(
     ("values", "is_reported"),
     [

@@ -184,6 +184,7 @@ def import_people(tenant: Tenant, count: int) -> str:
     return content
 
 
+@pytest.mark.soak_except("id", "name_postal")
 @pytest.mark.parametrize("kind", [ListKind.ID, ListKind.EMAIL, ListKind.POSTAL, ListKind.NAME_POSTAL])
 def test_list_is_compared_in_linear_time_with_contacts_that_the_statistics_lack(tenant: Tenant, kind: ListKind) -> None:
     earlier = TenantFactory.create()

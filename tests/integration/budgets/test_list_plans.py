@@ -34,6 +34,7 @@ def write_addresses(count):
     return "name,street,postal_code\n" + "".join(f"Ann Lee,{n + 1} Mill Road,LS1 4AP\n" for n in range(count))
 
 
+@pytest.mark.soak_except("phone-write_phones")
 @pytest.mark.parametrize(("kind", "write"), [("phone", write_phones), ("name_postal", write_addresses)])
 def test_new_list_is_not_read_once_for_each_contact(kind, write):
     tenant = TenantFactory.create()

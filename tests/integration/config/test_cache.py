@@ -68,6 +68,7 @@ def test_pickle_in_redis_is_not_executed(servers: Stack, tmp_path: Path) -> None
     assert not (tmp_path / "executed").exists()
 
 
+@pytest.mark.soak_except("CONFIG SET maxmemory 1")
 @pytest.mark.parametrize("fault", ["CONFIG SET maxmemory 1", "REPLICAOF 127.0.0.1 1", "down"])
 def test_redis_failure_does_not_break_rate_limiting_or_cancellation(
     servers: Stack, fault: str, monkeypatch: pytest.MonkeyPatch

@@ -19,6 +19,7 @@ from django.core.management import CommandError, call_command
 from config.embedded import installers
 from config.embedded.builds import BROKER, POSTGRES, NoBuildError, choose_build, save_origin
 from config.embedded.conda_settings import read_conda_settings
+from config.embedded.integrity import has_been_used
 from config.embedded.processes import identify_file
 from exports.support.server_sources import Source
 from tests.support.constants import CLOSED_PORT
@@ -269,3 +270,15 @@ def test_update_downloads_nothing_if_no_server_came_from_conda(machine: BareMach
 def test_refusal_has_the_systems_install_command(monkeypatch: pytest.MonkeyPatch, release: dict, expected: str) -> None:
     monkeypatch.setattr(platform, "freedesktop_os_release", lambda: release)
     assert expected in str(NoBuildError(POSTGRES, BROKER))
+
+
+def test_run_names_both_missing_servers_and_creates_no_data(machine: BareMachine) -> None:
+    shutil.rmtree(machine.channel.root)
+    environment = {name: os.environ[name] for name in ("HOME", "PATH")} | {"WEB_BIND": "127.0.0.1:0"}
+
+    with patch.dict(os.environ, environment, clear=True), pytest.raises(CommandError) as refusal:
+        call_command("run", machine.run_data)
+
+    assert "This needs PostgreSQL 15 or later, and Valkey or Redis 7 or later" in str(refusal.value)
+    assert machine.list_downloads() == ["postgresql", "valkey-server"]
+    assert not has_been_used(machine.run_data)

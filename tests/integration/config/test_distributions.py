@@ -46,6 +46,7 @@ def test_wheel_has_every_file_of_the_application_under_three_names(wheel: Path) 
     assert {name.partition("/")[0] for name in names} == {*PACKAGES, f"contact_exports-{__version__}.dist-info"}
 
 
+@pytest.mark.soak
 def test_sdist_builds_the_same_wheel_and_takes_no_data_from_its_source(wheel: Path, tmp_path: Path) -> None:
     sdist = build("sdist", tmp_path / "sdist")
     with tarfile.open(sdist) as archive:
@@ -80,6 +81,7 @@ def test_errors_name_the_installed_command_and_a_page_that_exists(installed: Ins
     assert (tmp_path / page).read_text().startswith("# Install")
 
 
+@pytest.mark.soak
 def test_working_directory_is_imported_from_only_on_request(installed: Installed, tmp_path: Path) -> None:
     (tmp_path / "acme.py").write_text("print('imported')")
     shell = ["shell", "--no-imports", "-c", "import sys; sys.path.insert(0, ''); import acme"]

@@ -75,6 +75,7 @@ def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> 
     assert (tmp_path / "settings.env").exists()
 
 
+@pytest.mark.soak_except("arguments0")
 @pytest.mark.parametrize("arguments", [[], ["DEMO_DIR=run-data"]])
 def test_make_clean_preserves_the_data_of_a_local_installation(tmp_path: Path, arguments: list[str]) -> None:
     for name in ("config", "exports", "reconciliation", "tests", "site", "run-data"):

@@ -39,6 +39,9 @@ def environments(admin_url: str, tmp_path: Path) -> dict[str, dict[str, str]]:
     }
 
 
+@pytest.mark.soak_except(
+    "*phrases0", "*phrases5", "*phrases10", "*phrases12", "working-typed14-1-phrases14", "*phrases15"
+)
 @pytest.mark.parametrize(
     ("state", "typed", "status", "phrases"),
     [
@@ -92,6 +95,7 @@ def test_command_prints_any_text_whatever_the_locale_is(environments):
     assert (result.returncode, result.stdout) == (0, "Köln Köln\n"), result.stderr
 
 
+@pytest.mark.soak
 def test_runserver_says_once_what_it_does_not_run(environments: dict[str, dict[str, str]], tmp_path: Path) -> None:
     port = find_free_port()
     command = [sys.executable, "manage.py", "runserver", str(port)]

@@ -55,6 +55,7 @@ def publish_sample(index: Path, tag: str = "py3-none-any") -> str:
     return hashlib.sha256(wheel.read_bytes()).hexdigest()
 
 
+@pytest.mark.soak_except("uv", "another hash, with constraints")
 @pytest.mark.parametrize(
     ("option", "is_tampered", "installers"),
     [

@@ -82,7 +82,7 @@ def test_startup_fails_if_pgbouncer_is_not_in_session_mode(
     assert "Traceback" not in result.stderr
 
 
-@pytest.mark.soak_except("worker")
+@pytest.mark.soak
 @pytest.mark.parametrize(
     "name",
     # The other processes are Celery workers too, and differ only in their queues and roles.
@@ -113,6 +113,7 @@ def test_provisioning_and_migration_work_with_session_pooling(
             manage(scratch, command, **pooled)
 
 
+@pytest.mark.soak
 def test_export_is_delivered_with_session_pooling_and_another_default_isolation_level(
     stack: Stack, spool: Path, recipient: Recipient, pooler_directory: Path, admin_url: str
 ) -> None:

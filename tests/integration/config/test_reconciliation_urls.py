@@ -15,6 +15,7 @@ print(" ".join(str(p.name) for g in admin.site.urls[0] for p in getattr(g, "url_
 """
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.parametrize("has_role", [True, False])
 def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: bool) -> None:
     environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "config.settings.local", "EXPORT_ROLE": "api"}

@@ -80,7 +80,6 @@ def list_roles_with_logged_password(server: Stack) -> list[str]:
     return sorted(re.findall(r"""ALTER ROLE "(\w+)" PASSWORD '(?!SCRAM-SHA-256\$)""", log))
 
 
-@pytest.mark.soak
 def test_passwords_are_sent_unhashed_only_on_request_and_over_verified_tls(server: Stack) -> None:
     verified = make_settings(server, "verify-full")
 

@@ -344,6 +344,7 @@ def test_contact_pages_reject_unauthorized_users(manager: RoleClient) -> None:
     assert "zoe@" not in text_of(administrator.get(f"/admin/imports/{record.id}/"))
 
 
+@pytest.mark.soak_except("full-full")
 @pytest.mark.parametrize(("first_mode", "mode"), [("full", "full"), ("merge", "full"), ("merge", "merge")])
 def test_preview_warns_if_a_previously_imported_column_is_missing(
     manager: RoleClient, tenant: Tenant, first_mode: str, mode: str

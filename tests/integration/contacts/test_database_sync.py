@@ -69,6 +69,7 @@ def run_now(manager: RoleClient) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
+@pytest.mark.soak_except("postgresql")
 def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -89,6 +90,7 @@ def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     assert "are missing: consent" in run_now(manager).detail
 
 
+@pytest.mark.soak_except("postgresql")
 def test_synced_values_do_not_depend_on_the_servers_settings(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -119,6 +121,7 @@ def test_synced_values_do_not_depend_on_the_servers_settings(
         assert read_values(tenant, "sports", normalized=True)["1"] == "golf\nski, alpine"
 
 
+@pytest.mark.soak_except("postgresql")
 def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmDatabase) -> None:
     expected = {"(SELECT id FROM people)": "add LIMIT 1"}
     if crm.engine == "postgresql":
@@ -164,6 +167,7 @@ def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm:
         assert "Could not read" not in text_of(manager.get("/admin/attention/"))
 
 
+@pytest.mark.soak_except("postgresql")
 def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
     set_up(
         manager,
@@ -177,6 +181,7 @@ def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: R
     assert "Could not read from 127.0.0.1" in record.detail
 
 
+@pytest.mark.soak_except("postgresql")
 def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, crm: CrmDatabase) -> None:
     is_waiting = Event()
 
@@ -203,6 +208,7 @@ def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, c
     assert ContactImport.objects.get().status == ImportStatus.CANCELED
 
 
+@pytest.mark.soak_except("postgresql")
 def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
     body = {
         "postgresql": "LANGUAGE sql AS 'DELETE FROM people; SELECT 1'",
@@ -217,6 +223,7 @@ def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, 
     assert Contact.objects.count() == 5
 
 
+@pytest.mark.soak_except("postgresql")
 def test_database_sync_errors_do_not_reveal_contact_data(manager: RoleClient, crm: CrmDatabase, settings: Any) -> None:
     def fail(**changes: str) -> str:
         set_up(manager, crm, **changes)
@@ -334,6 +341,7 @@ def test_exports_are_held_until_a_changed_sync_has_caught_up(manager: RoleClient
     assert (run_on_schedule().status, holding.count()) == ("Completed", 0)
 
 
+@pytest.mark.soak_except("postgresql")
 def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:

@@ -222,6 +222,7 @@ def test_sync_waits_for_an_answer_and_keeps_it(tenant: Tenant, partner: PartnerA
     assert not ContactImport.objects.filter(holds_exports=True).exists()
 
 
+@pytest.mark.soak_except(",-\\n", ";-\\r\\n", "\\t-\\r\\n", "|-\\r")
 @pytest.mark.parametrize("ending", ["\n", "\r\n", "\r"])
 @pytest.mark.parametrize("delimiter", [",", ";", "\t", "|"])
 def test_rows_between_stray_quotation_marks_are_not_lost(tenant: Tenant, delimiter: str, ending: str) -> None:
@@ -252,6 +253,7 @@ def test_ditto_marks_move_no_value(tenant: Tenant, rows: str) -> None:
     assert read_values(tenant, "notes") == {line[0]: line[-1] for line in content.splitlines()[1:]}
 
 
+@pytest.mark.soak_except("Email,Notes*", "content4")
 @pytest.mark.parametrize(
     "content",
     [
@@ -305,6 +307,7 @@ def test_note_with_several_lines_is_imported_unasked(tenant: Tenant, content: st
     assert read_values(tenant, "notes") == {"1": content.split('"')[1]}
 
 
+@pytest.mark.soak_except("read-cy\\n")
 @pytest.mark.parametrize(("choice", "sent"), [("read", b"cy\n"), ("skip", b"bo\ncy\n")])
 def test_list_with_hidden_rows_holds_exports_until_it_is_answered(
     partner: PartnerAccount, local_worker: LocalWorker, choice: str, sent: bytes
@@ -324,6 +327,7 @@ def test_list_with_hidden_rows_holds_exports_until_it_is_answered(
     assert list(shop.read_files().values()) == [b"external_id\n" + sent]
 
 
+@pytest.mark.soak_except("read-kept0")
 @pytest.mark.parametrize(("choice", "kept"), [("read", {"ann", "bo"}), ("skip", {"ann"})])
 def test_filter_that_was_left_on_deletes_no_contact_unasked(tenant: Tenant, choice: str, kept: set[str]) -> None:
     import_text(tenant, "external_id\nann\nbo\n")
@@ -393,6 +397,7 @@ def write_quoted(*ids: str) -> str:
     return 'external_id,Notes\n{},none\nann,"stop\n{},now"\n'.format(*ids)
 
 
+@pytest.mark.soak_except("other*objections", "quoted*list")
 @pytest.mark.parametrize("command", [("import_objections",), ("import_list", "--list=Stop")], ids=itemgetter(0))
 @pytest.mark.parametrize(
     ("given", "write"),

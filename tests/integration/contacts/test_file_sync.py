@@ -227,6 +227,7 @@ def test_unreachable_server_holds_exports_until_it_answers(manager: RoleClient, 
     assert (run_on_schedule().status, holds_exports()) == ("Unchanged", False)
 
 
+@pytest.mark.soak_except("None-False")
 @pytest.mark.parametrize(("hours_ago", "is_held"), [(None, False), (5, True)])
 def test_broken_download_is_made_up_for_only_by_the_same_file(
     *,
@@ -251,6 +252,7 @@ def test_broken_download_is_made_up_for_only_by_the_same_file(
     assert (run_on_schedule().status, holds_exports()) == ("Completed", is_held)
 
 
+@pytest.mark.soak_except("list")
 @pytest.mark.parametrize("operation", ["list", "get"])
 def test_stalled_server_does_not_keep_the_import_thread(
     operation: str, manager: RoleClient, moto: Server, monkeypatch: pytest.MonkeyPatch
@@ -438,6 +440,7 @@ def test_https_failures_name_their_cause_and_change_nothing(
     assert read_values(tenant, "notes") == {"a": "1"}
 
 
+@pytest.mark.soak_except("https")
 @pytest.mark.parametrize("engine", ["https", "sftp", "s3"])
 def test_sync_cannot_read_from_a_network_that_was_opened_for_partners(
     engine: str, manager: RoleClient, site: FileServer, partner: PartnerAccount, settings: Any

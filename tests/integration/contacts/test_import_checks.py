@@ -287,6 +287,7 @@ def test_preferred_address_does_not_depend_on_the_order_of_columns(tenant: Tenan
     assert read_values(tenant, "email") == {"1": "work@example.org", "2": "work2@example.org"}
 
 
+@pytest.mark.soak_except("Record*u201d")
 @pytest.mark.parametrize(
     ("content", "reason"),
     [

@@ -48,6 +48,7 @@ LAYOUTS: dict[str, tuple[str | bytes, list[int]]] = {
 }
 
 
+@pytest.mark.soak_except("CRLF", "delimiter hint", "padded values", "footer", "sqlcmd, padded", "identical duplicate")
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_import_detects_the_file_layout_and_reports_skipped_lines(tenant: Tenant, layout: str) -> None:
     content, skipped_lines = LAYOUTS[layout]
@@ -77,6 +78,7 @@ def test_import_does_not_mistake_a_sparse_last_row_for_a_footer(tenant: Tenant, 
     assert Contact.objects.get().external_id == "C 1"
 
 
+@pytest.mark.soak_except(",", "|")
 @pytest.mark.parametrize("delimiter", [",", ";", "\t", "|"])
 def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) -> None:
     rows = [*samples.edge_case_rows(200), ("long", *[""] * 6, "x" * 200_000)]
@@ -211,6 +213,7 @@ REJECTED: dict[str, str | bytes] = {
 }
 
 
+@pytest.mark.soak_except("No ID column", "Line 2004 repeats the ID", "Line 4 is longer", "old XLS format")
 @pytest.mark.parametrize("message", REJECTED)
 def test_importing_a_malformed_file_fails_and_changes_nothing(tenant: Tenant, message: str) -> None:
     with pytest.raises(CommandError, match=message):

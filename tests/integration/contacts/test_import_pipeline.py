@@ -200,6 +200,7 @@ def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant:
     assert Contact.objects.filter(id=other.id).exists()
 
 
+@pytest.mark.soak_except("*20%-123")
 @pytest.mark.parametrize(
     ("before", "content", "reason", "after"),
     [

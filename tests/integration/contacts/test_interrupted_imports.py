@@ -119,6 +119,7 @@ def test_another_file_keeps_the_hold(recipient: Recipient, local_worker: LocalWo
     assert recipient.list_files() == []
 
 
+@pytest.mark.soak_except("-1-True")
 @pytest.mark.parametrize(("hours_newer", "is_held"), [(-1, True), (0, False), (1, False)])
 def test_full_import_ends_the_hold_unless_its_data_is_older(tenant: Tenant, hours_newer: int, *, is_held: bool) -> None:
     read_at = timezone.now() - timedelta(hours=2)

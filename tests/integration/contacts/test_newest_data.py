@@ -369,6 +369,7 @@ def test_older_list_waits_only_if_something_is_or_was_deleted(tenant: Tenant) ->
     assert statuses == ["Completed", "Completed", "Waiting", "Completed", "Waiting"]
 
 
+@pytest.mark.soak_except("actions0-good")
 @pytest.mark.parametrize(("actions", "expected"), [(["overwrite", "confirm"], "good"), (["confirm"], "bad")])
 def test_upload_of_yesterdays_file_keeps_newer_values_unless_the_user_overwrites_them(
     actions: list[str], expected: str, crm: Crm, manager: RoleClient

@@ -209,6 +209,7 @@ def replicate_hubspot(crm: CrmDatabase) -> None:
         FROM customers""")
 
 
+@pytest.mark.soak_except("old@example.org*")
 @pytest.mark.parametrize(("kept", "is_sent"), [("old@example.org;pat@web.example", False), ("", True)])
 def test_hubspot_recipe_follows_a_merge_only_by_the_additional_address(
     acme: Organization, crm: CrmDatabase, kept: str, *, is_sent: bool
@@ -226,6 +227,7 @@ def test_hubspot_recipe_follows_a_merge_only_by_the_additional_address(
     assert acme.receive("family_name email") == expected
 
 
+@pytest.mark.soak_except("hs_additional_emails")
 @pytest.mark.parametrize("heading", ["hs_additional_emails", "Additional email addresses"])
 def test_additional_addresses_are_suggested_beside_a_remembered_mapping(acme: Organization, heading: str) -> None:
     import_text(acme.tenant, "id,Last name,Email\n1,Adler,a@example.org\n2,Berg,b@example.org\n3,,pat@web.example\n")

@@ -42,6 +42,7 @@ def first_week(manager: RoleClient) -> None:
     preview_and_confirm(manager, url, id_column="Member", column_1="birthday", column_2="", date_order="dmy")
 
 
+@pytest.mark.soak_except("members-0104.csv")
 @pytest.mark.parametrize("name", ["members-0104.csv", "January.xlsx"])
 def test_repeated_upload_goes_to_a_calm_preview_with_the_same_choices(
     manager: RoleClient, tenant: Tenant, name: str

@@ -30,6 +30,7 @@ UNTIDY = {
 }
 
 
+@pytest.mark.soak_except("joined files", "space after comma", "aligned columns")
 @pytest.mark.parametrize("name", UNTIDY)
 def test_untidy_file_gives_the_values_of_its_clean_form(tenant: Tenant, name: str) -> None:
     import_text(tenant, UNTIDY[name], "--add-fields")
@@ -151,6 +152,7 @@ def test_calling_code_is_not_suggested_as_the_country(manager: RoleClient, code:
     assert fields_of(manager.get(f"{url}mapping/"))["column_1"] == suggested
 
 
+@pytest.mark.soak_except("+441134960002 441134960003")
 @pytest.mark.parametrize(
     "cell", ["0113 496 0002 / 0113 496 0003", "030 123456 or 654321", "+441134960002 441134960003"]
 )

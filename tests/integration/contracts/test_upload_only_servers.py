@@ -42,6 +42,7 @@ def test_partner_file_with_an_unreadable_rejection_file_is_refused_even_if_in_fo
     assert "rejection_name: We would never see the partner's response." in text_of(refused)
 
 
+@pytest.mark.soak_except("direct")
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
 def test_agreed_overwrite_is_neither_offered_nor_accepted(german_partner: GermanPartner, publishing: str) -> None:
     german_partner.change_contract(publishing=publishing, **WRITE_ONLY)

@@ -29,6 +29,7 @@ def kill(action: str, work: Callable[..., None], *arguments: object) -> None:
     assert ChildProcess(start(action, work, *arguments)).wait() == -signal.SIGKILL
 
 
+@pytest.mark.soak_except("build.after", "finished.before", "finished.after")
 @pytest.mark.usefixtures("spool")
 @pytest.mark.parametrize("point", ["build.after", "authorize.before", *UNCOMMITTED, "finished.after"])
 def test_killed_worker_leaves_the_whole_file_or_nothing(shop: PrintShop, local_worker: LocalWorker, point: str) -> None:
@@ -61,6 +62,7 @@ KILLS = {
 """Maps each moment to the number of records, and of bytes that have left."""
 
 
+@pytest.mark.soak_except("download.before_chunk=kill", "download.before_chunk=kill:2")
 @pytest.mark.parametrize("action", KILLS)
 def test_killed_web_process_has_sent_no_byte_without_its_record(
     shop: PrintShop, local_worker: LocalWorker, tmp_path: Path, action: str
@@ -86,6 +88,7 @@ def lose_response_at(point: str, alias: str) -> None:
     failpoints.arm(point, lose)
 
 
+@pytest.mark.soak_except("store.after_chunk", "finished.after")
 @pytest.mark.parametrize("point", [*STORE_POINTS, "finished.after"])
 def test_file_is_stored_once_despite_a_lost_connection(shop: PrintShop, local_worker: LocalWorker, point: str) -> None:
     lose_response_at(point, "worker")

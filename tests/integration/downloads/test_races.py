@@ -98,6 +98,7 @@ def guarded_or(mutation: Mutation) -> pytest.MarkDecorator:
     return pytest.mark.parametrize(("mutation", "leaks"), cases)
 
 
+@pytest.mark.soak_except("guarded-Objection", "control-Erasure")
 @both_kinds
 @guarded_or(without_lock)
 def test_request_waits_for_a_download_that_has_passed_its_checks(
@@ -145,6 +146,7 @@ def test_file_of_objections_waits_for_a_download_that_has_passed_its_checks(
     assert was_file_first == leaks
 
 
+@pytest.mark.soak_except("guarded-Objection", "control-Erasure")
 @both_kinds
 @guarded_or(lambda: without_checks("f.deleted_at", "public.exports_is_objected_to"))
 def test_download_waits_for_a_request_that_is_being_recorded(
@@ -178,6 +180,7 @@ CHANGES: dict[str, tuple[Callable[[ExportJob], object], Mutation]] = {
 }
 
 
+@pytest.mark.soak_except("guarded-expiry", "guarded-deactivation", "control-lost role", "control-pause")
 @pytest.mark.parametrize("name", CHANGES)
 @pytest.mark.parametrize("leaks", [False, True], ids=["guarded", "control"])
 def test_download_sees_what_happened_while_it_waited(
@@ -233,6 +236,7 @@ def test_erasure_waits_for_a_file_that_is_being_stored(
     assert any("stored_file_kept" in str(each) for each in find_violations()) == leaks
 
 
+@pytest.mark.soak_except("guarded-Objection", "control-Erasure")
 @both_kinds
 @guarded_or(lambda: patch_function("exports_is_objected_to", "f.attempt_id = attempt", "false"))
 def test_request_after_authorization_keeps_the_file_from_being_stored(

@@ -41,6 +41,7 @@ def copies(request: pytest.FixtureRequest) -> Iterator[Copies]:
         yield Copies(gnupg, old, gnupg.run("--armor", "--export").decode(), bytes.fromhex(revoked))
 
 
+@pytest.mark.soak_except("copies0")
 def test_editor_refuses_two_copies_and_takes_one(german_partner: GermanPartner, copies: Copies) -> None:
     author = sign_in_as("Export administrators", german_partner.tenant)
     url = destination_url(german_partner.destination, "contract_file")
@@ -52,6 +53,7 @@ def test_editor_refuses_two_copies_and_takes_one(german_partner: GermanPartner, 
     assert submit_form(author, url, pgp_keys=copies.new).status_code == 302
 
 
+@pytest.mark.soak_except("copies0-False", "copies1-True")
 @pytest.mark.parametrize("is_new_first", [False, True])
 def test_stored_copies_do_not_encrypt_to_the_revoked_subkey(
     german_partner: GermanPartner, copies: Copies, *, is_new_first: bool

@@ -54,6 +54,7 @@ def layout(request: pytest.FixtureRequest) -> str:
     return request.param
 
 
+@pytest.mark.soak_except("workbook-sftp", "fixed_width-download")
 @pytest.mark.parametrize("kind", TransportKind)
 def test_file_arrives_over_each_transport(
     request: pytest.FixtureRequest, local_worker: LocalWorker, layout: str, kind: TransportKind

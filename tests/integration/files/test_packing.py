@@ -70,6 +70,7 @@ DECOMPRESSORS: dict[Compression, Callable[[bytes], bytes]] = {
 }
 
 
+@pytest.mark.soak_except("none-True", "zip-False")
 @pytest.mark.parametrize("is_encrypted", [True, False])
 @pytest.mark.parametrize("compression", Compression)
 def test_compression_and_encryption_preserve_the_content(

@@ -57,6 +57,7 @@ def list_open_files(spool: Path) -> list[str]:
     return [path for path in links if path.startswith(f"{spool}/")]
 
 
+@pytest.mark.soak_except("zip")
 @pytest.mark.usefixtures("short_intervals", "check_invariants")
 @pytest.mark.parametrize(("owner", "method"), [(WorkbookWriter, "write"), (Workbook, "close")], ids=["rows", "zip"])
 def test_lease_is_renewed_and_a_cancellation_obeyed_while_a_workbook_is_written(

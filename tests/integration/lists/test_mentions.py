@@ -26,6 +26,14 @@ def fill(shop, content, *arguments):
     import_text(shop.tenant, content, "--list", NAME, "--confirm", *arguments, command="import_list")
 
 
+@pytest.mark.soak_except(
+    "phone-+441134960002-lines0-True",
+    "phone-+12079460958-lines2-True",
+    "phone-+79161234567-lines3-False",
+    "phone-+36301234567-lines5-False",
+    "phone-+27111234567-lines6-True",
+    "email*False",
+)
 @pytest.mark.parametrize("is_list_first", [True, False])
 @pytest.mark.parametrize(
     ("kind", "entry", "lines"),

@@ -114,6 +114,7 @@ def is_finished(count: int) -> bool:
     return ended == count and not FeedEvent.objects.filter(number=None).exists() and not waiting.exists()
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("count", [40, pytest.param(SOAK_COUNT, marks=pytest.mark.soak)])
 def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: PartnerAccount, settings: Any) -> None:
     # A lease that expires only because the machine is busy is one more fault, and any outcome must be reported.

@@ -47,6 +47,9 @@ def kinds_of(job: ExportJob) -> list[str]:
     return list(FeedEvent.objects.filter(job_id=job.id).order_by("id").values_list("kind", flat=True))
 
 
+@pytest.mark.soak_except(
+    "queued", "rejected", "stop_requested", "build_failed", "exhausted", "unknown_by_recovery", "replaced"
+)
 @pytest.mark.parametrize("history", valid_histories.HISTORIES, ids=lambda each: each.__name__)
 def test_each_terminal_transition_emits_one_event(history: Any) -> None:
     job = history(DestinationFactory.create(approved=True))

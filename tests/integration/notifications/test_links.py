@@ -198,6 +198,17 @@ def receive_links() -> list[str]:
     return links
 
 
+@pytest.mark.soak_except(
+    "database.Rewound",
+    "export.SentTwice",
+    "export.Failed",
+    "export.Guard",
+    "import.Waiting",
+    "contract.KeyExpiring",
+    "webhook.SwitchedOff",
+    "webhook.GivenUp",
+    "export.Completed",
+)
 @pytest.mark.parametrize("kind", FeedKind)
 def test_link_shows_its_problem(approved_destination: Destination, kind: FeedKind) -> None:
     role, bring_about, shown = CASES[kind]
@@ -211,6 +222,7 @@ def test_link_shows_its_problem(approved_destination: Destination, kind: FeedKin
         assert f"Organization: {approved_destination.tenant.name}" in page
 
 
+@pytest.mark.soak_except("*exports")
 @pytest.mark.parametrize(
     ("kind", "shown"),
     [

@@ -194,6 +194,7 @@ def test_server_that_scans_a_message_gets_it_once(
     assert (len(server.mails), refresh(subscription).failing_since) == (1, None)
 
 
+@pytest.mark.soak_except("RCPT-False")
 @pytest.mark.parametrize(("step", "is_sent"), [("RCPT", False), ("message", False), ("QUIT", True)])
 def test_silence_ends_at_the_timeout_of_its_step(
     server: MailServer,

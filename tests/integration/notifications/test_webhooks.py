@@ -145,6 +145,7 @@ class EndlessHeaderHandler(RedirectHandler):
                 time.sleep(0.02)
 
 
+@pytest.mark.soak_except("*redirect-False", "ErrorHandler-returned 500-True", "EndlessHeaderHandler*True")
 @pytest.mark.parametrize("is_secure", [False, True])
 @pytest.mark.parametrize(
     ("handler", "message"),

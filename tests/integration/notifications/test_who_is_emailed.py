@@ -112,6 +112,14 @@ def send_twice_without_a_dispute(partner: Destination) -> None:
     situations.save_yes(situations.deliver_replacement(situations.unknown(partner)))
 
 
+@pytest.mark.soak_except(
+    "Outcome unknown-unknown-actors0",
+    "Failed-denied-actors3",
+    "Rejected-rejected-actors4",
+    "Sent twice-send_twice-actors7",
+    "Import failed-end-actors11",
+    "Source stalled-<lambda>-actors15",
+)
 @pytest.mark.parametrize(
     ("headline", "bring_about", "actors"),
     [

@@ -63,6 +63,7 @@ def test_alert_fires_if_prometheus_cannot_scrape_the_metrics(scrape: Scrape, tmp
     check_firing(tmp_path, [(down + scrape(), 10)], {"ExportsNotScraped"})
 
 
+@pytest.mark.soak_except("worker:host:1:aa", "maintenance", "retention")
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
 def test_alert_fires_if_a_heartbeat_is_stale(row: str, scrape: Scrape, tmp_path: Path) -> None:
     set_heartbeats(row, seconds_ago=100_000)
@@ -87,6 +88,7 @@ def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, 
     check_firing(tmp_path, [(held, 5), (without, 40)], set())
 
 
+@pytest.mark.soak_except("counter0-1-alerts0", "counter2-20-alerts2", "counter5-10-alerts5")
 @pytest.mark.parametrize(
     ("counter", "increase", "alerts"),
     [
@@ -145,6 +147,7 @@ def test_partner_error_gauge_includes_the_server_message(scrape: Scrape) -> None
     assert 'error="No space left on device"} 1' in scrape()
 
 
+@pytest.mark.soak_except("rewind_database*", "create_old*")
 @pytest.mark.parametrize(
     ("create_problem", "alert"),
     [

@@ -49,6 +49,7 @@ def logged_export(stack: Stack, spool: Path, recipient: Recipient) -> tuple[Expo
     return reload(job), "".join(log.read_text() for log in logs)
 
 
+@pytest.mark.soak
 def test_worker_writes_one_json_log_record_for_each_export_step(
     logged_export: tuple[ExportJob, str],
 ) -> None:

@@ -84,6 +84,7 @@ def read_tracebacks(caplog: pytest.LogCaptureFixture) -> str:
     return caplog.text
 
 
+@pytest.mark.soak_except("exports", "schedules", "imports", "notifications")
 @pytest.mark.parametrize("work", CREATE_WORK)
 def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
     work: str, approved_destination: Destination
@@ -98,6 +99,7 @@ def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
     assert is_all_clear(TenantFactory.create())
 
 
+@pytest.mark.soak_except("worker", "partners", "beat")
 @pytest.mark.parametrize("process", STOPPED_PROCESSES)
 def test_stopped_process_is_named_as_the_cause(process: str, approved_destination: Destination, tmp_path: Path) -> None:
     component, work, reason = STOPPED_PROCESSES[process]
@@ -133,6 +135,7 @@ def test_export_whose_start_time_has_passed_is_reported_though_its_hold_is_open(
     assert read_stalls() == {("maintenance", "exports")}
 
 
+@pytest.mark.soak_except("Paused-hold-alerts0")
 @pytest.mark.parametrize(
     ("hold", "cause", "alerts"),
     [
@@ -302,6 +305,7 @@ def test_exception_before_the_claim_is_recorded_on_its_export(
     assert "wake_up_failed" in read_tracebacks(caplog)
 
 
+@pytest.mark.soak_except("7-28-True", "0-1000-False")
 @pytest.mark.parametrize(
     ("daily_backups", "hours", "is_overdue"), [(7, 28, True), (7, 26, False), (0, 1_000, False), (7, None, False)]
 )
@@ -327,6 +331,7 @@ def test_overdue_backup_fires_only_its_alert(settings: Any, tmp_path: Path) -> N
     check_firing(tmp_path, [(scrape_metrics(), 20)], {"ExportsBackupOverdue"})
 
 
+@pytest.mark.soak_except("True-125-True")
 @pytest.mark.parametrize(
     ("is_signed", "seconds", "is_named"), [(True, 125, True), (True, 5, False), (False, 125, False)]
 )

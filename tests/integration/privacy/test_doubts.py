@@ -116,6 +116,7 @@ def test_doubtful_contact_is_left_out_but_neither_erased_nor_named(letter_shop, 
     assert receive(letter_shop) == {"bo"}
 
 
+@pytest.mark.soak_except("has_moved-May have moved", "has_no*country", "has_several*")
 @pytest.mark.parametrize(("prepare", "reason"), DOUBTS.items())
 def test_console_says_why_and_someone_else_lasts(letter_shop, prepare, reason):
     request = record_in_console(letter_shop, **prepare(letter_shop))
@@ -131,6 +132,7 @@ def test_console_says_why_and_someone_else_lasts(letter_shop, prepare, reason):
     assert receive(letter_shop) == {"ann", "bo"}
 
 
+@pytest.mark.soak_except("has_moved", "has_no_country", "has_several_emails_as_text")
 @pytest.mark.parametrize("prepare", DOUBTS)
 def test_file_of_objections_leaves_out_all_but_namesakes(letter_shop, prepare):
     record_by_file(letter_shop, **prepare(letter_shop))
@@ -138,6 +140,7 @@ def test_file_of_objections_leaves_out_all_but_namesakes(letter_shop, prepare):
     assert receive(letter_shop) == ({"ann", "bo"} if prepare is has_moved else {"bo"})
 
 
+@pytest.mark.soak_except("details0-lines0", "details4-lines4", "details8-lines8")
 @pytest.mark.parametrize(
     ("details", "lines"),
     [
@@ -226,6 +229,12 @@ def test_namesake_stays_out_until_someone_decides_about_her(letter_shop):
     assert receive(letter_shop) == {"bo"}
 
 
+@pytest.mark.soak_except(
+    "later0-sent0-record_over_rest",
+    "later2-sent2-record_over_rest",
+    "later3-sent3-record_by_file",
+    "later4-sent4-record_by_file",
+)
 @pytest.mark.parametrize("record", [record_over_rest, record_by_file])
 @pytest.mark.parametrize(
     ("later", "sent"),
@@ -471,6 +480,7 @@ def test_national_number_finds_a_later_contact_that_has_its_country_code(letter_
     assert receive(letter_shop) == {"bo"}
 
 
+@pytest.mark.soak_except("*+49 30 1234567, 0113 496 0002", "record_in*1234567", "*/ +49 30 1234567")
 @pytest.mark.parametrize(
     ("record", "phone"),
     [
@@ -564,6 +574,7 @@ def test_number_that_fits_its_default_country_or_has_a_name_is_confirmed(letter_
     assert [match["state"] for match in read(letter_shop, request)["matches"]] == ["Confirmed"]
 
 
+@pytest.mark.soak_except("1001-1001.0-record_over_rest", "1001.0-1001-record_by_file")
 @pytest.mark.parametrize("record", [record_over_rest, record_by_file])
 @pytest.mark.parametrize(("entered", "imported"), [("1001", "1001.0"), ("1001.0", "1001"), ("1001", "001001")])
 def test_id_finds_a_later_contact_in_a_spreadsheets_notation(letter_shop, record, entered, imported):

@@ -35,6 +35,7 @@ def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
     return Crm.create(partner, local_worker)
 
 
+@pytest.mark.soak_except("ID*code", "ID,Nombre*name", "ID,Donor,Remark,Zone-")
 @pytest.mark.parametrize(
     ("header", "gap"),
     [

@@ -141,6 +141,7 @@ def test_further_address_does_not_become_the_contacts_own_when_the_email_field_g
     assert list_stored() == {"bo"}
 
 
+@pytest.mark.soak_except("colleague", "assistant's email")
 @pytest.mark.parametrize("case", STRANGERS)
 def test_waiting_erasure_tells_the_officer_and_erases_after_same_person(letter_shop, case):
     details, *lines = STRANGERS[case]

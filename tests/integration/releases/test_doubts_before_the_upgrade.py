@@ -99,6 +99,7 @@ def test_unstored_address_from_a_further_field_erases_nobody_unasked(stack, admi
         assert not ann.exists()
 
 
+@pytest.mark.soak_except("postal")
 @pytest.mark.parametrize("kind", ["postal", "name_postal", "request"])
 def test_keys_of_garbled_text_still_find_their_contact(partner, local_worker, kind):
     shop = LetterShop(partner, local_worker, {}, columns=["external_id"])

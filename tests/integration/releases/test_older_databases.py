@@ -93,6 +93,7 @@ def test_database_is_refused_unchanged(database: ScratchDatabase, admin_url: str
     assert dumps.run_pg_dump(admin_url) == before
 
 
+@pytest.mark.soak_except("unfinished upgrade", "request", "time of a full file")
 @pytest.mark.parametrize(
     ("older", "problem", "remedy"),
     [

@@ -173,6 +173,7 @@ def test_contract_that_breaks_todays_rules_still_delivers_and_can_be_corrected(g
 # Newer data
 
 
+@pytest.mark.soak_except("version", "choice")
 @pytest.mark.parametrize(
     "changes",
     [NEWER, {"watermark": True}, {"compression": "zstd"}, {"columns": [{"field": "email", "mask": "*"}]}],

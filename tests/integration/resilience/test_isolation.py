@@ -76,6 +76,7 @@ def full_disk(tmp_path: Path, partner: PartnerAccount) -> Iterator[FullDisk]:
         )
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 def test_full_disk_at_one_partner_does_not_block_others(
     full_disk: FullDisk, recipient: Recipient, services: Services

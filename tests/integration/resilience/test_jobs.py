@@ -36,6 +36,9 @@ def run(work: Callable[[], object], job: BackgroundTask = JOB) -> float | None:
     return run_as("worker", jobs.run, job, work)
 
 
+@pytest.mark.soak_except(
+    "reconciliation.poll_partners", "exports.wake_held", "exports.run_bulk_actions", "exports.run_imports"
+)
 @pytest.mark.parametrize("job", [job for job in settings.BACKGROUND_JOBS if job.queue], ids=lambda job: job.name)
 @pytest.mark.usefixtures("empty_broker")
 def test_idle_job_succeeds_under_its_role_and_sets_no_timer(job: BackgroundTask) -> None:
@@ -107,6 +110,7 @@ def test_exception_is_recorded_logged_and_retried(caplog: pytest.LogCaptureFixtu
     assert BackgroundJob.objects.get().problem == ""
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 def test_work_is_done_on_demand_without_beat_and_after_a_reconnection(
     recipient: Recipient, services: Services, superuser_connection: psycopg.Connection[Any]

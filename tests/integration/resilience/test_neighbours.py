@@ -37,6 +37,7 @@ from tests.support.worker import LocalWorker, Message
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
     recipient: Recipient, services: Services, tmp_path: Path
@@ -54,6 +55,7 @@ def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
         assert {reload(job).status for job in uploads} == {Status.DELIVERING}
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 @pytest.mark.usefixtures("check_invariants")
 def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_worker(
@@ -77,7 +79,7 @@ def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_wo
     assert 0 < peak.connections <= neighbours.WORKER_CONNECTIONS
 
 
-@pytest.mark.soak_except("reused name")
+@pytest.mark.soak
 @pytest.mark.processes
 @pytest.mark.parametrize("file_name", ["contacts-{key}.csv", "contacts.csv"], ids=["own name", "reused name"])
 def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
@@ -152,6 +154,7 @@ def test_silent_partners_stay_on_hold_and_have_one_poll_each(
         assert Hold.objects.filter(cause=HoldCause.UNREACHABLE).count() == neighbours.count_outages() == 8
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 def test_export_waits_for_at_most_20_of_another_partners_backlog(
     recipient: Recipient, partner: PartnerAccount, services: Services
@@ -167,6 +170,7 @@ def test_export_waits_for_at_most_20_of_another_partners_backlog(
     assert OutboxMessage.objects.filter(destination_id=busy.destination.id, published_at=None).exists()
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 def test_workers_do_not_try_to_claim_exports_of_a_partner_that_is_known_to_be_full(
     recipient: Recipient, services: Services

@@ -119,6 +119,7 @@ def sentinel_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
         yield url
 
 
+@pytest.mark.soak_except("tls_url")
 @pytest.mark.processes
 @pytest.mark.parametrize("url_fixture", ["tls_url", "sentinel_url"])
 def test_process_detects_a_database_rewind_at_startup(

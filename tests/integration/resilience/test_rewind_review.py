@@ -479,6 +479,7 @@ def test_erasure_warns_of_a_possible_disclosure_after_a_database_rewind(
     assert "may contain the person" in request.notices.get().problem
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.parametrize("is_found", [True, False])
 def test_new_export_warns_if_the_scan_found_the_mailing(
     recipient: Recipient, administrator: RoleClient, *, is_found: bool
@@ -515,6 +516,7 @@ def test_do_not_send_wins_over_a_colleagues_quicker_decision(
     assert not recipient.list_files()
 
 
+@pytest.mark.soak_except("pending-Checking their folder")
 @pytest.mark.parametrize(
     ("cause", "sentence"),
     [("pending", "Checking their folder"), ("unreachable", "We could not check"), ("inactive", "We do not check")],
@@ -552,6 +554,7 @@ def test_choice_for_the_remaining_rows_covers_only_those_that_were_shown(
     assert list_undecided(administrator) == [str(unseen.id)]
 
 
+@pytest.mark.soak_except("system_identifier", "table_oid")
 @pytest.mark.parametrize("signal", RewindSignal)
 def test_only_a_loaded_backup_is_called_a_restore(
     recipient: Recipient, administrator: RoleClient, signal: RewindSignal

@@ -18,6 +18,7 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 @pytest.mark.usefixtures("check_invariants")
 def test_all_exports_start_once_a_worker_has_the_signing_key(partner: PartnerAccount, services: Services) -> None:

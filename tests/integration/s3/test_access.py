@@ -74,6 +74,7 @@ def read_hold(partner: BucketPartner) -> str:
     return Hold.objects.get(cause=HoldCause.UNREACHABLE, ended_at=None).reason
 
 
+@pytest.mark.soak
 def test_botocore_is_imported_only_when_a_bucket_is_used() -> None:
     code = (
         "import sys, django; django.setup(); import config.urls, exports.transports.s3.transport; "

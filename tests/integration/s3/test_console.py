@@ -60,6 +60,7 @@ def test_role_needs_the_administrators_setting_and_comes_with_its_trust_policy(t
     assert trust["Statement"][0]["Condition"] == {"StringEquals": {"sts:ExternalId": str(tenant.id)}}
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("s3_server", ["moto"], indirect=True)
 def test_no_page_about_a_bucket_uses_the_words_of_sftp(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)

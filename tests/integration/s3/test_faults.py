@@ -81,7 +81,13 @@ def is_cleaned_up(job: ExportJob) -> bool:
     return CleanedUp() in load_evidence(job)
 
 
-@pytest.mark.soak_except("minio-complete-*", "moto-list-readable", "moto-create-write_only", "moto-part-readable")
+@pytest.mark.soak_except(
+    "moto-complete-readable",
+    "minio-complete-write_only",
+    "minio-list-readable",
+    "moto-create-write_only",
+    "minio-part-readable",
+)
 @BUCKET_TYPES
 @pytest.mark.parametrize("operation", ["complete", "list", "create", "part"])
 def test_no_faulty_response_causes_a_duplicate_or_a_false_outcome(
@@ -101,6 +107,7 @@ def test_no_faulty_response_causes_a_duplicate_or_a_false_outcome(
                 assert job.status == (Status.OUTCOME_UNKNOWN if operation == "complete" else Status.COMPLETED), name
 
 
+@pytest.mark.soak_except("moto-lost_response", "minio-false_412")
 @pytest.mark.parametrize("fault", ["lost_response", "false_412"])
 def test_metadata_proves_a_delivery_whose_response_is_lost(make_bucket_partner: MakePartner, fault: str) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -119,7 +126,7 @@ def test_empty_response_does_not_show_that_a_name_is_free(make_bucket_partner: M
     assert partner.read_files() == {"c_1.csv": b"theirs"}
 
 
-@pytest.mark.soak_except("moto-kill-readable", "minio-stop-write_only")
+@pytest.mark.soak_except("moto-kill-readable")
 @BUCKET_TYPES
 @pytest.mark.parametrize("action", ["kill", "stop"])
 @pytest.mark.usefixtures("instead_of_waiting")
@@ -148,6 +155,7 @@ def test_interrupted_worker_and_its_replacement_never_both_publish(
         assert sum(reload(job).status == Status.COMPLETED for job in jobs) <= 1, step
 
 
+@pytest.mark.soak_except("moto-readable", "minio-write_only")
 @BUCKET_TYPES
 @pytest.mark.usefixtures("instead_of_waiting")
 def test_complete_that_is_delayed_in_the_network_is_fenced(
@@ -180,6 +188,7 @@ def test_replacement_waits_for_a_complete_that_the_server_has_begun(
     assert (replacement.failure_reason, partner.gateway.count("complete")) == (FailureReason.ORIGINAL_DELIVERED, 1)
 
 
+@pytest.mark.soak_except("moto")
 def test_result_that_is_stored_twice_does_not_end_the_wait_for_a_complete(
     make_bucket_partner: MakePartner, instead_of_waiting: list[Callable[[], object]]
 ) -> None:
@@ -202,6 +211,7 @@ def test_result_that_is_stored_twice_does_not_end_the_wait_for_a_complete(
     assert partner.read_files() == {name: FILE, f"{name}.done": b""}
 
 
+@pytest.mark.soak_except("moto")
 def test_replacement_sends_nothing_while_it_cannot_fence(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
     partner.gateway.inject("complete", FAULTS["lost_request"])
@@ -216,6 +226,7 @@ def test_replacement_sends_nothing_while_it_cannot_fence(make_bucket_partner: Ma
     assert (reload(replacement).status, partner.gateway.count("create")) == (Status.STOPPED, 1)
 
 
+@pytest.mark.soak_except("moto")
 @pytest.mark.usefixtures("instead_of_waiting")
 def test_confirmation_after_a_fence_proves_nothing(make_bucket_partner: MakePartner) -> None:
     partner = make_collector(make_bucket_partner, is_write_only=True)
@@ -248,6 +259,7 @@ def test_worker_that_wakes_after_its_timeout_sends_no_complete(
     assert (partner.list_upload_sizes(), is_cleaned_up(job)) == ([], True)
 
 
+@pytest.mark.soak_except("moto")
 def test_parts_count_as_received_until_the_poll_if_one_went_unanswered(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -267,6 +279,7 @@ def test_parts_count_as_received_until_the_poll_if_one_went_unanswered(
     assert is_cleaned_up(job)
 
 
+@pytest.mark.soak_except("moto")
 def test_upload_of_an_unknown_outcome_stays_until_it_is_reconciled(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -301,6 +314,7 @@ def test_refused_part_holds_the_partner_until_it_is_accepted(make_bucket_partner
     assert Hold.objects.get(cause=HoldCause.REFUSED).ended_at is not None
 
 
+@pytest.mark.soak_except("moto-part-Failed", "minio-complete-Completed")
 @pytest.mark.parametrize(("operation", "status"), [("part", Status.FAILED), ("complete", Status.COMPLETED)])
 def test_shutdown_interrupts_a_part_but_not_a_complete(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch, operation: str, status: Status
@@ -333,6 +347,7 @@ def test_refusal_to_publish_pauses_the_partner(make_bucket_partner: MakePartner)
     assert "AccessDenied" in failure_detail(first)
 
 
+@pytest.mark.soak_except("minio")
 def test_partner_is_told_about_a_person_in_an_object_that_it_rejected(make_bucket_partner: MakePartner) -> None:
     partner = make_collector(make_bucket_partner, rejection_name="rejected/{name}", notices_to="privacy@example.org")
     partner.gateway.inject("complete", FAULTS["lost_response"])
@@ -350,6 +365,7 @@ def test_partner_is_told_about_a_person_in_an_object_that_it_rejected(make_bucke
     assert [notice.export_ids for notice in PrivacyNotice.objects.all()] == [[job.id]]
 
 
+@pytest.mark.soak_except("moto")
 def test_control_file_follows_only_a_proved_file_and_can_be_sent_later(make_bucket_partner: MakePartner) -> None:
     partner = make_collector(make_bucket_partner, file_name="c_{n}.csv", control_files=[{"suffix": ".done"}])
     partner.gateway.inject("complete", FAULTS["lost_response"])

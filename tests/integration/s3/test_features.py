@@ -32,6 +32,7 @@ def list_responses(job: ExportJob) -> list[tuple[Binding, bool]]:
     return [(each.binding, each.accepted) for each in load_evidence(job) if isinstance(each, Acknowledged)]
 
 
+@pytest.mark.soak_except("moto-False", "minio-True")
 @pytest.mark.parametrize("is_write_only", [False, True])
 def test_file_arrives_with_its_control_files(make_bucket_partner: MakePartner, *, is_write_only: bool) -> None:
     controls = [{"suffix": ".sha256", "content": "checksum"}, {"suffix": ".done"}]
@@ -44,6 +45,7 @@ def test_file_arrives_with_its_control_files(make_bucket_partner: MakePartner, *
     assert (job.status, partner.list_upload_sizes()) == (Status.COMPLETED, [])
 
 
+@pytest.mark.soak_except("moto")
 def test_large_file_arrives_in_several_parts(make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(publishing, "MIN_PART_BYTES", 5 * 1024 * 1024)
     constants = [{"format": "constant", "header": f"c{each}", "value": f"{each}" * 200} for each in range(10)]
@@ -60,6 +62,7 @@ def test_large_file_arrives_in_several_parts(make_bucket_partner: MakePartner, m
     assert etag.endswith('-3"')
 
 
+@pytest.mark.soak_except("moto")
 def test_taken_name_is_left_alone(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner()
     taken, free = partner.create_export(), partner.create_export()
@@ -71,6 +74,7 @@ def test_taken_name_is_left_alone(make_bucket_partner: MakePartner) -> None:
     assert (partner.read_files()[f"contacts-{taken.delivery_key}.csv"], partner.list_upload_sizes()) == (b"theirs", [])
 
 
+@pytest.mark.soak_except("moto-False", "minio-True")
 @pytest.mark.parametrize("is_write_only", [False, True])
 def test_foreign_object_of_the_same_size_is_neither_overwritten_nor_proof(
     make_bucket_partner: MakePartner, *, is_write_only: bool
@@ -84,6 +88,7 @@ def test_foreign_object_of_the_same_size_is_neither_overwritten_nor_proof(
     assert (job.status, partner.read_files()) == (Status.OUTCOME_UNKNOWN, {"c_1.csv": foreign})
 
 
+@pytest.mark.soak_except("moto")
 def test_reusable_name_waits_until_the_partner_has_collected(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(file_name="contacts.csv")
     partner.run()
@@ -121,6 +126,7 @@ def test_deltas_arrive_in_order(make_bucket_partner: MakePartner) -> None:
     }
 
 
+@pytest.mark.soak_except("moto")
 def test_poll_reads_new_responses_but_not_a_stale_one(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(file_name="c_{n}.csv", acknowledgment_name="done/{name}", rejection_name="{name}.bad")
     partner.put("done/c_3.csv", b"left over")
@@ -162,6 +168,7 @@ def test_scan_of_a_write_only_bucket_is_incomplete(make_bucket_partner: MakePart
     assert "write-only" in run_as("acknowledger", partner.transport.scan, [])[1]
 
 
+@pytest.mark.soak_except("moto-False", "minio-True")
 @pytest.mark.parametrize("is_write_only", [False, True])
 def test_connection_test_passes_and_leaves_nothing(make_bucket_partner: MakePartner, *, is_write_only: bool) -> None:
     partner = make_bucket_partner(is_write_only=is_write_only)

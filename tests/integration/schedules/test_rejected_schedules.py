@@ -72,6 +72,7 @@ def run_and_receive(partner: GermanPartner) -> list[str]:
     return [cell for row in rows for cell in row.split(",") if cell in {"ann", "bob", "cy", "dee"}]
 
 
+@pytest.mark.soak_except("terms0-correction0-expected0")
 @pytest.mark.parametrize(
     ("terms", "correction", "expected"),
     [

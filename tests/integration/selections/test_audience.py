@@ -131,6 +131,7 @@ def test_partner_that_takes_only_whole_lists_asks_nothing_but_drops_no_ids(
     assert submit_form(user, START, **SUBMITTED).status_code == 302
 
 
+@pytest.mark.soak_except("entered1-expected1", "entered3-expected3")
 @pytest.mark.parametrize(
     ("entered", "expected"),
     [

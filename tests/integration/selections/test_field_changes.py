@@ -43,6 +43,7 @@ def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
+@pytest.mark.soak_except("conversion")
 @pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
 def test_possible_match_stays_out_after_the_email_field_has_changed(
     german_partner: GermanPartner, manager: RoleClient, page: str
@@ -57,6 +58,7 @@ def test_possible_match_stays_out_after_the_email_field_has_changed(
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
 
 
+@pytest.mark.soak_except("conversion")
 @pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
 def test_phone_field_cannot_change_while_a_suppression_depends_on_it(
     german_partner: GermanPartner, manager: RoleClient, page: str

@@ -100,6 +100,7 @@ def test_several_tags_in_one_value_are_refused(tagged: GermanPartner) -> None:
     assert list(map(post, ["Donor;No mail", '["Donor","No mail"]', "Gala, 2026", "New"])) == [400, 400, 201, 201]
 
 
+@pytest.mark.soak_except("none_of-Bon-True", "not_contains-ERL-False")
 @pytest.mark.parametrize(
     ("comparison", "text", "is_idle"),
     [

@@ -44,7 +44,7 @@ def save_sync(office: Office) -> None:
     assert submit_form(office.user, url).status_code == 302
 
 
-@pytest.mark.soak_except("dated")
+@pytest.mark.soak
 @pytest.mark.parametrize("naming", ["dated", "numbered", "https"])
 def test_remedy_brings_back_one_current_file_a_day(make_office: MakeOffice, naming: str) -> None:
     office = make_office("full", naming)

@@ -129,6 +129,7 @@ def dealer(partner: PartnerAccount, local_worker: LocalWorker) -> Dealer:
     return Dealer(partner, local_worker)
 
 
+@pytest.mark.soak_except("no_contacts", "many_removals", "too_long", "no_import", "few_excluded")
 @pytest.mark.parametrize("check", Check)
 def test_hold_lasts_as_long_as_its_cause(check: Check, dealer: Dealer) -> None:
     repair = cause(check, dealer)

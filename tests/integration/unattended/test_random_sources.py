@@ -263,7 +263,7 @@ class MarkedHistory(History):
         super().judge_missing(missing - excused)
 
 
-@pytest.mark.soak_except("changes-dated")
+@pytest.mark.soak
 @pytest.mark.parametrize(
     ("content", "naming"),
     list(product(("full", "changes"), NAMINGS)),
@@ -277,7 +277,7 @@ def test_healthy_week_with_a_marked_field_sends_no_objector_and_raises_no_alarm(
     print(f"{content}, {naming}: {price}, after {len(history.opt_in_days)} opt-ins.")  # noqa: T201
 
 
-@pytest.mark.soak_except("changes-month name-faulty", "list-https-faulty")
+@pytest.mark.soak_except("list-https-faulty")
 @pytest.mark.parametrize(
     "events", [pytest.param(HARMLESS, marks=pytest.mark.soak), HARMLESS + FAULTS], ids=["healthy", "faulty"]
 )

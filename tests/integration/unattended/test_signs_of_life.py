@@ -44,6 +44,7 @@ def get_sync_url() -> str:
     return f"/admin/imports/files/{Sync.objects.get().id}/"
 
 
+@pytest.mark.soak
 def test_full_files_that_keep_the_old_year_are_reported_until_one_is_current(make_office: MakeOffice) -> None:
     office = make_office("full", "dated")
     for _ in range(3):
@@ -138,6 +139,7 @@ def test_current_file_that_newer_data_overrules_is_counted_without_a_warning(mak
     assert office.list_alarms() == []
 
 
+@pytest.mark.soak_except("running list", "dismissal")
 @pytest.mark.parametrize("remedy", ["new name", "running list", "dismissal"])
 def test_new_changes_under_the_last_name_need_attention(remedy: str, make_office: MakeOffice) -> None:
     office = make_office("objections", "dated")

@@ -116,7 +116,6 @@ def test_dismissal_during_a_build_does_not_skip_the_files_behind(
     assert office.catch_up_and_send(job) == without(0, 2)
 
 
-@pytest.mark.soak_except("objections")
 @pytest.mark.parametrize("content", ["objections", "full"])
 def test_file_that_is_removed_between_two_tries_holds_exports_until_it_is_back(
     content: str, make_office: MakeOffice
@@ -153,6 +152,7 @@ def test_export_waits_for_a_growing_file_that_moves_behind_another(make_office: 
     assert office.catch_up_and_send() == without(0, 1, 2)
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.parametrize("changes_pattern", [False, True])
 def test_file_that_vanishes_before_its_turn_is_lost(make_office: MakeOffice, *, changes_pattern: bool) -> None:
     office = make_office("objections", "numbered")
@@ -169,6 +169,7 @@ def test_file_that_vanishes_before_its_turn_is_lost(make_office: MakeOffice, *, 
     assert "crm-9.csv was removed" in " ".join(problem.detail for problem in office.list_problems())
 
 
+@pytest.mark.soak_except("their outage-removed1-expected1", "our downtime-removed2-None")
 @pytest.mark.parametrize(("removed", "expected"), [([], PEOPLE[3:]), ([0], PEOPLE[3:]), ([0, 1], None)])
 @pytest.mark.parametrize("is_server_down", [True, False], ids=["their outage", "our downtime"])
 def test_outage_holds_exports_only_if_a_file_may_have_come_and_gone(
@@ -215,6 +216,7 @@ def test_due_run_retries_the_file_that_a_users_run_has_just_failed_on(make_offic
     assert office.catch_up_and_send() is None
 
 
+@pytest.mark.soak_except("uploaded twice")
 @pytest.mark.parametrize("last_day", [0, 1], ids=["uploaded twice", "an older file stays"])
 def test_downtime_holds_exports_if_the_last_file_has_gone(last_day: int, make_office: MakeOffice) -> None:
     office = make_office("objections", "dated")
@@ -423,7 +425,7 @@ def test_file_grows_old_while_it_waits_for_confirmation(make_office: MakeOffice)
     assert (office.catch_up_and_send(), office.list_problems()) == (None, [])
 
 
-@pytest.mark.soak_except("full-dated", "changes-overwritten")
+@pytest.mark.soak_except("changes-overwritten")
 @pytest.mark.parametrize(
     ("content", "naming"),
     list(product(["full", "changes"], ["dated", "numbered", "overwritten", "https"])),
@@ -452,6 +454,7 @@ def test_repaired_file_keeps_its_place(naming: str, make_office: MakeOffice) -> 
     assert office.catch_up_and_send() == without(0, 1, 2)
 
 
+@pytest.mark.soak_except("completes")
 @pytest.mark.parametrize("older_day", [1, 14], ids=["completes", "waits too"])
 def test_older_full_file_does_not_supersede_a_newer_one_that_waits(older_day: int, make_office: MakeOffice) -> None:
     office = make_office("full", "dated")
@@ -530,6 +533,7 @@ def test_full_files_under_names_that_go_round_need_nobody(make_office: MakeOffic
     assert (office.catch_up_and_send(), office.list_alarms()) == (PEOPLE[6:], [])
 
 
+@pytest.mark.soak_except("erasure")
 @pytest.mark.parametrize("event", ["erasure", "lost connection"])
 def test_run_that_is_interrupted_on_our_side_starts_again(event: str, make_office: MakeOffice) -> None:
     office = make_office("full", "dated")

@@ -59,6 +59,7 @@ def test_source_that_repeats_its_file_is_reported_once_until_it_changes(tenant: 
     assert not is_shown(tenant)
 
 
+@pytest.mark.soak_except("weekly, one week left out", "no history")
 @pytest.mark.parametrize(
     ("days_ago", "quiet_days", "is_reported"),
     [
@@ -111,6 +112,7 @@ def test_sync_and_list_are_reported_by_name_while_they_are_in_use(tenant: Tenant
     assert sum("No later import from this source" in page for page in pages) == len(names)
 
 
+@pytest.mark.soak_except("14% of a new source", "regular purges")
 @pytest.mark.parametrize(
     ("history", "deleted", "waits"),
     [

@@ -207,6 +207,7 @@ def test_replacement_keeps_the_file_name_even_if_the_sftp_account_changes(
     assert find_violations() == []
 
 
+@pytest.mark.soak_except("change2-The*", "change3-The*")
 @pytest.mark.parametrize(
     ("change", "reason"),
     [
@@ -235,6 +236,7 @@ def test_replacement_is_refused_after_an_incompatible_contract_change(
     assert series.recipient.list_files() == []
 
 
+@pytest.mark.soak_except("{export}-{key}.csv")
 @pytest.mark.parametrize("pattern", ["{export}-{key}.csv", "{export}_{n}.csv"])
 def test_file_is_named_after_its_export_and_so_is_its_replacement(
     partner: PartnerAccount, local_worker: LocalWorker, pattern: str

@@ -174,6 +174,7 @@ def test_delta_file_names_sort_in_delivery_order(series: ExportSeries) -> None:
     assert names == series.recipient.list_files()
 
 
+@pytest.mark.soak_except("wait-False", "deltas-True")
 @pytest.mark.parametrize("is_reconciled", [False, True])
 @pytest.mark.parametrize("terms", [{"immediate_pickup": True}, OVERWRITE, DELTAS], ids=["wait", "overwrite", "deltas"])
 def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
@@ -217,6 +218,7 @@ def test_fencing_works_after_the_delivery_folder_changes(series: ExportSeries) -
     assert series.recipient.list_files() == ["new"]
 
 
+@pytest.mark.soak_except("no removal")
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
 def test_export_waits_if_an_earlier_attempt_cannot_be_fenced(series: ExportSeries, terms: dict[str, Any]) -> None:
     series.change_contract(**DELTAS, **terms)

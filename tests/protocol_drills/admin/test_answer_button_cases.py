@@ -62,6 +62,7 @@ CASES: dict[str, tuple[Make, str, tuple[str, str, str]]] = {
 }
 
 
+@pytest.mark.soak_except("unknown", "unknown, after we saw it", "delivered, not proved")
 @pytest.mark.parametrize("case", CASES)
 def test_button_records_what_it_names(staff: RoleClient, approved_destination: Destination, case: str) -> None:
     make, page, buttons = CASES[case]
@@ -76,6 +77,7 @@ def test_button_records_what_it_names(staff: RoleClient, approved_destination: D
         assert reload(job).status == RESULTS.get(button, job.status), answer
 
 
+@pytest.mark.soak_except("received")
 @pytest.mark.parametrize("answer", ["received", "missing"])
 def test_form_for_several_decides_no_more_than_the_button_for_one(
     staff: RoleClient, approved_destination: Destination, answer: str
@@ -91,6 +93,7 @@ def test_form_for_several_decides_no_more_than_the_button_for_one(
         assert reload(jobs[case]).status == RESULTS.get(button, jobs[case].status), case
 
 
+@pytest.mark.soak_except("False")
 @pytest.mark.parametrize("is_about_a_replacement", [False, True])
 def test_yes_that_is_only_saved_makes_every_page_stop_the_waiting_replacement(
     staff: RoleClient, operator: RoleClient, approved_destination: Destination, *, is_about_a_replacement: bool

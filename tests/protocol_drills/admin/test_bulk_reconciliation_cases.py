@@ -53,6 +53,7 @@ def with_control_file(tenant: Tenant) -> ExportJob:
     return ExportFactory.create(destination=destination, unknown=True)
 
 
+@pytest.mark.soak_except("-{}.csv\\n{}.fin*", "received*file.", "*not delivered")
 @pytest.mark.parametrize(
     ("row", "received", "never_received", "outcome", "sentence"),
     [
@@ -312,6 +313,7 @@ def test_denial_that_2_0_inferred_from_a_list_is_not_shown_as_the_partners_word(
         assert "could not tell" in text
 
 
+@pytest.mark.soak_except("user_evidence.after", "bulk.item.after")
 @pytest.mark.parametrize("point", ["user_evidence.after", "decision.after", "bulk.item.after"])
 def test_bulk_reconciliation_resumes_after_worker_crash(
     staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, point: str

@@ -105,6 +105,7 @@ def test_export_list_can_be_filtered_by_values_missing_from_the_dropdown(
     assert chosen == (str(key) if model_name == "destination" else destination.tenant.slug)
 
 
+@pytest.mark.soak_except("/admin/exports/exportjob/")
 @pytest.mark.parametrize("path", [EXPORTS, "/admin/exports/exportattemptevent/", "/admin/exports/outboxmessage/"])
 def test_export_event_and_outbox_lists_run_a_fixed_number_of_queries(
     viewer: RoleClient, destination: Destination, path: str

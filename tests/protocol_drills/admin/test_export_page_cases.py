@@ -119,6 +119,7 @@ STATUS_MESSAGES: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = 
 }
 
 
+@pytest.mark.soak_except("Queued", "Running", "Completed", "OutcomeUnknown")
 @pytest.mark.usefixtures("healthy_processes", "operator", "staff")
 @pytest.mark.parametrize("status", STATUS_MESSAGES)
 def test_banner_says_what_happened_why_and_who_acts(
@@ -208,6 +209,7 @@ def test_timeline_links_to_the_schedule_by_name(viewer: RoleClient, approved_des
     assert f"/admin/exports/schedule/{schedule.id}/change/" in fetch_page(viewer, job)
 
 
+@pytest.mark.soak_except("False")
 @pytest.mark.parametrize("is_scheduled", [False, True])
 def test_build_that_fails_on_its_own_selection_does_not_offer_a_replacement(
     partner: PartnerAccount, local_worker: LocalWorker, *, is_scheduled: bool

@@ -79,7 +79,7 @@ def replace_all_that_is_offered(approver: RoleClient, worker: LocalWorker) -> No
         worker.run(job)
 
 
-@pytest.mark.soak_except("without its middle", "ticks and crosses")
+@pytest.mark.soak_except("without its middle")
 @pytest.mark.parametrize(
     "case",
     REPLIES,

@@ -240,7 +240,7 @@ def read_records(job: ExportJob) -> dict[str, object]:
     }
 
 
-@pytest.mark.soak_except("Export viewers", "Export operators", "Reconciliation staff")
+@pytest.mark.soak_except("Export viewers")
 @pytest.mark.parametrize(
     ("role", "cases"),
     [

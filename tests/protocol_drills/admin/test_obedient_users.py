@@ -33,6 +33,7 @@ def servers(stack: Stack, local_worker: LocalWorker, proxy: WireProxy, proxied_w
     return Servers(stack, local_worker, proxy, proxied_worker)
 
 
+@pytest.mark.soak
 def test_obedient_users_send_a_mailing_exactly_once_after_two_crashes(servers: Servers) -> None:
     truth = simulate(servers, SEED, [Fault.DIES_BEFORE_PUBLISHING, Fault.DIES_AFTER_PUBLISHING])
 

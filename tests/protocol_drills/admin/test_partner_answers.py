@@ -74,6 +74,7 @@ def test_matching_answer_and_decision_take_one_submission(staff: RoleClient, unk
     ]
 
 
+@pytest.mark.soak_except("name-a.csv-ours c")
 @pytest.mark.parametrize(
     ("field", "theirs", "ours"),
     [("size", "40,000", f"ours has {len(CONTENT):,}"), ("sha256", "5" * 64, SHA256.hex()), ("name", "a.csv", "ours c")],
@@ -144,6 +145,7 @@ def test_denial_after_a_crash_decides_without_a_reason_only_once_access_is_revok
     assert UNPROVED in text_of(staff.get(get_url(job, "change")))
 
 
+@pytest.mark.soak_except("*delivered.")
 @pytest.mark.parametrize(
     ("state", "page", "advice"),
     [
@@ -212,6 +214,7 @@ def test_answer_is_saved_although_a_colleague_has_corrected_the_record_meanwhile
     assert [answer.received for answer in list_answers(unknown)] == [False, True]
 
 
+@pytest.mark.soak_except("completed-right0")
 @pytest.mark.parametrize(("state", "right"), [("completed", RIGHT), ("reconciled_to_failed", DENIAL)])
 def test_right_answer_ends_the_dispute_that_a_mistyped_one_began(
     staff: RoleClient, approved_destination: Destination, state: str, right: dict[str, str]
@@ -250,6 +253,7 @@ def test_correction_against_proof_takes_a_tick_and_the_partner_still_gets_notice
     )
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("is_objection_first", [True, False])
 def test_partner_that_reports_a_failed_file_gets_notices_without_a_correction(

@@ -60,6 +60,7 @@ def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
     return ExportSeries(partner, local_worker, may_read=False, console_cancellation_seconds=0)
 
 
+@pytest.mark.soak_except("*recorded.")
 @pytest.mark.parametrize(
     ("statement", "answer"),
     [
@@ -139,6 +140,7 @@ def test_file_of_the_originals_name_and_size_leads_to_asking_the_partner(series:
     assert list(find_suggested(approver.get(export_url(replacement.id)))) == ["Open the original"]
 
 
+@pytest.mark.soak_except("denied")
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("extra_bytes", [0, 7], ids=["denied", "another size"])
 def test_file_that_is_not_the_originals_must_be_removed_first(series: ExportSeries, extra_bytes: int) -> None:
@@ -178,6 +180,7 @@ def test_name_conflict_of_an_earlier_release_may_be_the_original(
     assert list(ExportJob.objects.filter(replaces_job_id=original.id)) == [replacement]
 
 
+@pytest.mark.soak_except("False")
 @pytest.mark.parametrize("has_replacement", [False, True])
 def test_yes_and_a_note_reconcile_an_export(staff: RoleClient, unknown: ExportJob, *, has_replacement: bool) -> None:
     url = export_url(unknown.id, "reconcile")
@@ -297,6 +300,7 @@ def test_correction_that_a_yes_cannot_make_is_not_the_primary_button(
     assert re.search(r"open>\s*<summary>Compare its size or checksum</summary>", page.text)
 
 
+@pytest.mark.soak_except("fail")
 @pytest.mark.parametrize("end", [transitions.reject, transitions.fail])
 def test_export_that_ends_after_a_restore_does_not_claim_that_nothing_was_sent(
     viewer: RoleClient, api_client: ApiTestClient, approved_destination: Destination, end: Any

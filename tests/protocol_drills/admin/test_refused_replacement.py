@@ -63,7 +63,7 @@ def follow_advice(clerk: RoleClient, server: TroubledServer, worker: LocalWorker
     pytest.fail("The advice goes in circles.")
 
 
-@pytest.mark.soak_except("True-False", "False-True")
+@pytest.mark.soak_except("True-False")
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("was_denied", [False, True])
 @pytest.mark.parametrize("has_arrived", [True, False])

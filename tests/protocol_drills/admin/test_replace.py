@@ -14,7 +14,15 @@ from exports.models import Destination, ExportJob, OverwriteAgreement, Tenant
 from exports.states import FailureReason, Status
 from tests.support import decisions, transitions
 from tests.support.console.banners import read_banner
-from tests.support.console.pages import REPLACEMENT_ANSWERS, fields_of, get_choices, sign_in_as, submit_form, text_of
+from tests.support.console.pages import (
+    REPLACEMENT_ANSWERS,
+    fields_of,
+    find_link,
+    get_choices,
+    sign_in_as,
+    submit_form,
+    text_of,
+)
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import session
 from tests.support.factories import ExportFactory, OverwriteAgreementFactory, TenantFactory
@@ -169,6 +177,19 @@ def test_form_rejects_a_second_replacement_while_the_first_is_queued(
     assert f"/admin/exports/exportjob/{live.id}/change/" in response.content.decode()
     assert f"/admin/exports/exportjob/{live.id}/cancel/" not in response.content.decode()
     assert replacements_of(failed) == [live]
+
+
+def test_replacement_leads_to_its_original_once_that_is_delivered(
+    approver: RoleClient, destination: Destination
+) -> None:
+    original = ExportFactory.create(destination=destination, unknown=True)
+    replacement = ExportFactory.create(original=original, canceled=True)
+    decisions.complete_original_of(replacement)
+
+    page = approver.get(get_url(replacement))
+
+    assert "The original export cannot be replaced." in text_of(page)
+    assert find_link(page, "Open the original export") == f"/admin/exports/exportjob/{original.id}/change/"
 
 
 def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: Destination, failed: ExportJob) -> None:

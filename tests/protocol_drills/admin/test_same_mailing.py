@@ -118,6 +118,7 @@ def test_failed_campaign_is_replaced_although_another_went_to_the_same_people(
     assert len(recipient.list_files()) == 2
 
 
+@pytest.mark.soak_except("name", "code")
 @pytest.mark.parametrize(
     "difference",
     [
@@ -353,6 +354,7 @@ def test_failed_export_is_a_repeat_while_the_partner_reports_its_file(
     assert "was marked as not delivered" in question
 
 
+@pytest.mark.soak_except("start")
 @pytest.mark.parametrize("page", ["start", "replace"])
 def test_late_acknowledgment_stops_a_stale_tab(page: str, approved_destination: Destination) -> None:
     job = histories.reconciled(approved_destination)

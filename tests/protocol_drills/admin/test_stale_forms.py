@@ -120,6 +120,7 @@ def test_schedules_must_differ_in_their_times_or_contacts_while_enabled(ann: Rol
     assert Schedule.objects.exclude(next_run_at=None).count() == 3
 
 
+@pytest.mark.soak_except("change0")
 @pytest.mark.usefixtures("approved_destination")
 @pytest.mark.parametrize("change", [{"is_on": ""}, ONLY_ULM])
 def test_old_tab_keeps_a_colleagues_change_to_a_schedule(ann: RoleClient, change: dict[str, str]) -> None:
@@ -331,6 +332,7 @@ def test_narrower_selection_is_not_sent_after_a_colleague_has_run_the_export_aga
     assert count_queued() == 1
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.parametrize("declines", [False, True])
 def test_approval_overwrites_only_the_schedules_that_its_page_showed(recipient: Recipient, *, declines: bool) -> None:
     user = sign_in_with_all_roles(recipient.tenant)

@@ -97,6 +97,7 @@ def test_dismissing_all_that_match_acts_on_the_shown_list(member: RoleClient, ch
     assert {job.tenant.name for job in jobs if Dismissal.objects.filter(job_id=job.id)} == expected
 
 
+@pytest.mark.soak_except("/admin/exports/exportjob/-Alder*", "/admin/attention/-All*")
 @each_choice
 @pytest.mark.parametrize("path", [EXPORTS, ATTENTION])
 def test_refresh_keeps_its_rows_and_selects_nothing(

@@ -63,6 +63,7 @@ def test_main_button_without_a_choice_decides_nothing(staff: RoleClient, job: Ex
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
+@pytest.mark.soak_except("list_names-received-Completed", "format_sha256sum-missing*")
 @pytest.mark.parametrize(
     ("answer", "status"),
     [("received", Status.COMPLETED), ("unsure", Status.OUTCOME_UNKNOWN), ("missing", Status.OUTCOME_UNKNOWN)],

@@ -12,6 +12,7 @@ from tests.support.sftp.connecting import get_connect_error
 from tests.support.sftp.servers import make_key, private_text, public_line, run_openssh, write_private
 
 
+@pytest.mark.soak_except("ssh-ed25519")
 @pytest.mark.parametrize("algorithm", ["ssh-ed25519", "ecdsa-sha2-nistp384", "ssh-rsa"])
 def test_authentication_succeeds_with_every_supported_ssh_key_type(server_directory: Path, algorithm: str) -> None:
     own = make_key(algorithm)

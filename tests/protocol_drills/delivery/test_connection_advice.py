@@ -101,6 +101,9 @@ def deliver(partner: TestPartner) -> None:
     assert [(path.name, path.read_bytes() == export.content) for path in copies] == [(export.file.name, True)]
 
 
+@pytest.mark.soak_except(
+    "openssh", "rclone", "asyncssh", "only-reading", "no-removing", "fails-for-missing", "mailbox", "collects-and-fails"
+)
 @pytest.mark.parametrize("kind", SERVERS)
 def test_advice_leads_to_a_delivery(server_directory: Path, kind: str) -> None:
     with SERVERS[kind](server_directory / f"advice-{kind}") as partner:
@@ -159,6 +162,7 @@ def test_connection_test_fails_with_the_remedy_and_then_keeps_it(
     assert list(partner.root.iterdir()) == []
 
 
+@pytest.mark.soak_except("hidden-mailbox-terms1")
 @pytest.mark.parametrize(
     ("kind", "terms"),
     [

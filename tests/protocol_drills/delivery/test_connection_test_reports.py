@@ -18,6 +18,7 @@ def failed_steps(report: SftpReport) -> list[str]:
     return [step.name for step in report.steps if not step.passed]
 
 
+@pytest.mark.soak_except("openssh", "rclone-cached")
 def test_connection_test_leaves_no_files_on_the_server(partner: TestPartner) -> None:
     partner.put("contacts-1.csv", b"unrelated")
     before = partner.names()

@@ -60,6 +60,7 @@ failure_rates = pytest.mark.parametrize(
 )
 
 
+@pytest.mark.soak_except("60-0.05")
 @failure_rates
 def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: int, chance: float) -> None:
     behaviour = Behaviour(chance=chance)
@@ -69,6 +70,7 @@ def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: in
     assert_outcomes_match_server(outcomes, behaviour.published)
 
 
+@pytest.mark.soak
 @failure_rates
 def test_dropped_connections_cause_no_duplicates_if_the_partner_collects_files_immediately(
     tmp_path: Path, count: int, chance: float

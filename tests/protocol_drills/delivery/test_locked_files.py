@@ -42,6 +42,7 @@ def test_connection_test_passes_and_so_does_a_delivery(partner: TestPartner, pub
     assert export.recorder.holds == []
 
 
+@pytest.mark.soak_except("rename")
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
 def test_lock_does_not_hide_that_the_server_overwrites(tmp_path: Path, publishing: str) -> None:
     with run_flaky_server(tmp_path, Behaviour(), ScannedAndOverwrites) as partner:
@@ -50,6 +51,7 @@ def test_lock_does_not_hide_that_the_server_overwrites(tmp_path: Path, publishin
     assert report.refuses_taken_names is False
 
 
+@pytest.mark.soak_except("Scanned")
 def test_notice_arrives(partner: TestPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(notices, "open_session", lambda terms: connections.connect(terms, partner.secret))
 
@@ -76,6 +78,7 @@ def test_repeated_notice_does_not_wait_for_the_partner_to_collect_the_first(
     assert behaviour.published == {"notice.json": 1}
 
 
+@pytest.mark.soak_except("Scanned")
 def test_check_of_a_held_partner_leaves_no_file(partner: TestPartner) -> None:
     with partner.session() as session:
         check_uploads(session, partner.terms)
@@ -100,6 +103,7 @@ def deliver_with_late_control_file(partner: TestPartner) -> str:
     return export.file.name
 
 
+@pytest.mark.soak_except("Scanned")
 def test_missing_control_file_arrives(partner: TestPartner) -> None:
     name = deliver_with_late_control_file(partner)
 

@@ -75,7 +75,7 @@ def test_file_is_delivered_through_the_proxy(tmp_path: Path) -> None:
     assert (partner.root / export.file.name).read_bytes() == export.content
 
 
-@pytest.mark.soak_except("socks5-moto", "http-minio")
+@pytest.mark.soak_except("socks5-moto")
 @pytest.mark.django_db(transaction=True, databases="__all__")
 @pytest.mark.usefixtures("proxy_url")
 def test_every_request_to_a_bucket_goes_through_the_proxy(
@@ -97,7 +97,7 @@ def test_webhook_is_sent_through_the_proxy(tmp_path: Path, monkeypatch: pytest.M
     assert [request["peer"] for request in receiver.events] == [PROXY_ADDRESS]
 
 
-@pytest.mark.soak_except("socks5-sftp", "http-https", "http-s3")
+@pytest.mark.soak_except("http-s3")
 @pytest.mark.django_db(transaction=True, databases="__all__")
 @pytest.mark.parametrize("engine", ["https", "sftp", "s3"])
 def test_sync_fetches_its_file_only_through_the_proxy(

@@ -57,6 +57,7 @@ def export_to(login: Callable[[], asyncssh.SSHServer], folder: Path, worker: Loc
         worker.run(ExportFactory.create(destination=recipient.destination))
 
 
+@pytest.mark.soak_except("new password", "wrong password")
 @pytest.mark.parametrize(
     ("rounds", "expected", "quoted"),
     [

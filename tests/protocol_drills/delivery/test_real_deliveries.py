@@ -18,6 +18,7 @@ MAX_REQUESTS = 10
 """The maximum number of SFTP requests for a delivery that does not download the file to verify it."""
 
 
+@pytest.mark.soak_except("openssh", "rclone-cached")
 def test_delivery_leaves_no_temporary_files(partner: TestPartner) -> None:
     export = DeliveryAttempt(partner)
     export.deliver_completely()
@@ -25,6 +26,7 @@ def test_delivery_leaves_no_temporary_files(partner: TestPartner) -> None:
     assert not [name for name in partner.names() if name.endswith(".part")]
 
 
+@pytest.mark.soak_except("openssh", "rclone-cached")
 def test_control_files_are_delivered_with_the_data_file(partner: TestPartner) -> None:
     controls = [{"suffix": ".sha256", "content": ControlContent.CHECKSUM}, {"suffix": ".ready"}]
     export = DeliveryAttempt(partner.with_terms(control_files=controls))
@@ -33,6 +35,7 @@ def test_control_files_are_delivered_with_the_data_file(partner: TestPartner) ->
     assert partner.read(export.file.name + ".ready") == b""
 
 
+@pytest.mark.soak_except("openssh-False", "proftpd-True", "rclone-cached-True")
 @pytest.mark.parametrize("may_read", [False, True])
 def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: bool) -> None:
     export = DeliveryAttempt(partner.with_terms(may_read=may_read))
@@ -43,6 +46,7 @@ def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: boo
     assert not [name for name in partner.names() if name.endswith(".part")]
 
 
+@pytest.mark.soak_except("openssh", "rclone-cached")
 def test_replacement_detects_that_the_original_was_delivered(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner.with_terms(may_read=True))
     original.deliver_completely()
@@ -50,6 +54,7 @@ def test_replacement_detects_that_the_original_was_delivered(partner: TestPartne
     assert original.delivered == original.content
 
 
+@pytest.mark.soak_except("openssh", "rclone-cached")
 def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner.with_terms(may_read=True))
     partner.put(original.file.name, b"x" * len(original.content))  # The size cannot show the change.

@@ -103,6 +103,7 @@ class RandomCanceler:
             connections["api"].close()
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("count", [60, pytest.param(200 * SCALE, marks=pytest.mark.soak)])
 def test_randomly_timed_cancellations_report_the_correct_outcome(count: int, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"control_files": (ControlFile(suffix=".done"),)})

@@ -171,7 +171,7 @@ def dying_after_record(waiting: Waiting, kind: str, steps_to_survive: int) -> It
         yield reached
 
 
-@pytest.mark.soak_except("default contract, seen", "acknowledged by key", "bucket, accepted late")
+@pytest.mark.soak_except("bucket, accepted late")
 @pytest.mark.parametrize(
     ("use", "terms", "arrange", "kind"),
     [

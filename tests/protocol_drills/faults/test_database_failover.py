@@ -216,7 +216,7 @@ def test_url_with_several_hosts_leads_to_the_writable_server(alias: str, stack: 
             assert cursor.fetchone() == (old if alias == "auditor" else new,)
 
 
-@pytest.mark.soak_except("options0")
+@pytest.mark.soak
 @pytest.mark.parametrize("options", [{}, {"target_session_attrs": "read-write"}])
 def test_commands_work_although_the_first_of_several_hosts_is_read_only(
     options: dict[str, str], cluster: Cluster, tmp_path: Path
@@ -238,6 +238,7 @@ def test_commands_work_although_the_first_of_several_hosts_is_read_only(
     assert "violations: 0" in manage(settings, "audit_exports")
 
 
+@pytest.mark.soak_except("build.before", "finished.before")
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize(
     "point",

@@ -131,6 +131,7 @@ def count_copies(server: ScriptedServer, operator: RoleClient, worker: LocalWork
     return len(server.data)
 
 
+@pytest.mark.soak_except("lose*deny", "take_the_temporary_file-deny", "leave_an_empty*")
 @pytest.mark.parametrize(
     ("prepare", "mark_as_not_delivered"),
     [

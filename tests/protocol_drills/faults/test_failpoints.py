@@ -71,6 +71,17 @@ def test_every_nonexempt_failpoint_has_a_scenario() -> None:
     assert all_points() == {point for _, point in CASES} | {*STORE_POINTS, *DOWNLOAD_POINTS} | POINTS_WITHOUT_SCENARIO
 
 
+@pytest.mark.soak_except(
+    "dispatch-dispatch.publish.before",
+    "deliver-finished.after",
+    "deliver encrypted-build.after",
+    "stop-stopped.before",
+    "fail-failed.before",
+    "name*remove",
+    "release-returned.before",
+    "resolve-recover.stat.before",
+    "acknowledge*",
+)
 @multi_step_cases
 def test_invariants_hold_after_an_exception(
     case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter
@@ -81,6 +92,17 @@ def test_invariants_hold_after_an_exception(
     )
 
 
+@pytest.mark.soak_except(
+    "dispatch-dispatch.publish.before",
+    "deliver-delivery.after_intent",
+    "deliver encrypted-build.after",
+    "stop-stopped.before",
+    "fail-failed.before",
+    "name*remove",
+    "release-returned.before",
+    "resolve-recover.stat.before",
+    "acknowledge*",
+)
 @multi_step_cases
 def test_invariants_hold_after_a_lost_connection(
     case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter

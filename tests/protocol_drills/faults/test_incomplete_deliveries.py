@@ -364,6 +364,7 @@ def test_answer_for_several_needs_the_size(send_part: SendPart, clerk: RoleClien
     assert "for the size of their copy" in fetch_banner(clerk, job)
 
 
+@pytest.mark.soak_except("not replaceable")
 @pytest.mark.parametrize("terms", [{}, REMOVES | {"file_name": "c.csv"}], ids=["acknowledged", "not replaceable"])
 def test_pages_lead_from_a_part_to_the_whole_list(
     send_part: SendPart, server: ScriptedServer, local_worker: LocalWorker, clerk: RoleClient, terms: dict[str, Any]
@@ -568,6 +569,7 @@ def test_acknowledged_file_is_unknown_until_its_control_file_is_repaired(
     assert (server.collected, reload(job).status) == (["c1.csv", "c1.csv.fin"], Status.COMPLETED)
 
 
+@pytest.mark.soak_except("True")
 @pytest.mark.parametrize("may_read", [True, False])
 def test_pages_name_a_way_out_once_a_replacement_has_ended_the_repair(
     server: ScriptedServer, local_worker: LocalWorker, clerk: RoleClient, *, may_read: bool

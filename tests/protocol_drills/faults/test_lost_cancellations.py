@@ -55,6 +55,7 @@ def assert_nothing_happened(job: ExportJob) -> None:
     assert (reload(job).status, reload(job).cancellation_request_id) == (Status.QUEUED, None)
 
 
+@pytest.mark.soak_except("lock timeout-CUT_REPLY", "lookup-CUT_REPLY", "update-DROP_REQUEST", "insert-DROP_REQUEST")
 @each_loss
 @pytest.mark.parametrize("step", STEPS)
 def test_cancellation_changes_nothing_if_it_is_interrupted_before_commit(

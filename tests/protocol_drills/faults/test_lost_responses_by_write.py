@@ -35,6 +35,7 @@ RETRYING_WRITES = [write for write in ATTEMPT_WRITES if write.retries()]
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
 
 
+@pytest.mark.soak_except("claim", "failed", "evidence")
 @each_write
 def test_worker_detects_a_successful_write_despite_a_lost_response(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
@@ -48,6 +49,7 @@ def test_worker_detects_a_successful_write_despite_a_lost_response(
     assert_applied_once(write, context)
 
 
+@pytest.mark.soak_except("claim", "failed", "evidence")
 @each_write
 def test_worker_writes_at_most_once_if_its_database_request_is_lost(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
@@ -64,6 +66,7 @@ def test_worker_writes_at_most_once_if_its_database_request_is_lost(
         assert_untouched(write, context)
 
 
+@pytest.mark.soak_except("claim", "failed", "evidence")
 @each_write
 def test_write_result_is_unknown_if_the_database_stays_unreachable(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
@@ -79,6 +82,7 @@ def test_write_result_is_unknown_if_the_database_stays_unreachable(
     assert_applied_once(write, context)
 
 
+@pytest.mark.soak_except("stopped", "evidence")
 @pytest.mark.parametrize("write", RETRYING_WRITES, ids=[write.name for write in RETRYING_WRITES])
 def test_write_is_applied_once_despite_a_long_outage(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
@@ -103,6 +107,7 @@ def test_write_is_applied_once_despite_a_long_outage(
     assert_applied_once(write, context)
 
 
+@pytest.mark.soak_except("claim", "failed", "evidence")
 @each_write
 def test_worker_detects_that_a_write_committed_despite_a_timeout(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
@@ -128,6 +133,7 @@ def test_worker_detects_that_a_write_committed_despite_a_timeout(
     assert_applied_once(write, context)
 
 
+@pytest.mark.soak_except("claim", "failed", "evidence")
 @each_write
 def test_worker_handles_a_disconnection_during_a_blocked_write(
     write: AttemptWrite,

@@ -106,6 +106,9 @@ CASES = (
 )
 
 
+@pytest.mark.soak_except(
+    "claim, cancel export", "authorize, cancel export", "authorize, complete original", "returned, take over and claim"
+)
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_retried_write_detects_a_concurrent_change(
     case: Case, proxy: WireProxy, proxied_worker: str, recipient: Recipient

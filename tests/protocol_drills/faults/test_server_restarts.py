@@ -42,6 +42,7 @@ def restart(stack: Stack, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[
     connections.close_all()
 
 
+@pytest.mark.soak_except("claim", "failed", "evidence")
 @each_write
 def test_worker_handles_a_database_restart_while_its_write_is_blocked(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
@@ -57,6 +58,7 @@ def test_worker_handles_a_database_restart_while_its_write_is_blocked(
     assert context.status() == (write.after if write.retries() else write.before)
 
 
+@pytest.mark.soak_except("claim", "failed", "evidence")
 @each_write
 def test_worker_confirms_its_write_after_a_database_restart(
     write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, proxied_worker: str, recipient: Recipient
@@ -72,6 +74,7 @@ def test_worker_confirms_its_write_after_a_database_restart(
     assert write.event is None or context.events(write.event) == 1
 
 
+@pytest.mark.soak_except("build.after", "finished.before")
 @pytest.mark.parametrize("point", ["build.after", "connect.after", "delivery.after_close", "finished.before"])
 def test_export_is_delivered_once_despite_a_database_restart(
     point: str, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker

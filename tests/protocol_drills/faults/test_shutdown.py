@@ -44,6 +44,7 @@ def is_running(job: ExportJob) -> bool:
     return reload(job).status == Status.RUNNING
 
 
+@pytest.mark.soak
 def test_build_finishes_despite_repeated_sigterm(stack: Stack, spool: Path, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with running_worker(worker_environment(stack.broker.url(), spool), spool.parent / "worker.log") as worker:
@@ -81,6 +82,7 @@ def test_shutdown_releases_the_running_export_and_starts_no_other(
     assert {message.job_id for message in get_all_messages(empty_broker)} == others
 
 
+@pytest.mark.soak
 def test_rolling_deployment_delivers_every_export_once(stack: Stack, spool: Path, recipient: Recipient) -> None:
     worker = worker_environment(stack.broker.url(), spool)
     dispatching = worker_environment(stack.broker.url(), spool, "dispatcher")

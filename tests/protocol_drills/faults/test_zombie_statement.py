@@ -60,6 +60,7 @@ def make_zombie(
     return Zombie(found[0], future)
 
 
+@pytest.mark.soak_except("claim", "returned")
 @pytest.mark.parametrize("write", BLOCKING_WRITES, ids=[write.name for write in BLOCKING_WRITES])
 def test_worker_terminates_its_abandoned_database_session(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker

@@ -67,11 +67,13 @@ def _race_with_authorization(state: str, holder: str, text: str | None = None) -
     return Interleaving(setup, (_action(setup, holder), authorize), texts, role, expires=True)
 
 
+@pytest.mark.soak_except("running-cancel", "*Completed (original)")
 @pytest.mark.parametrize(("state", "holder"), HOLDERS)
 def test_authorization_fails_if_the_lease_expires_during_a_lock_wait(harness: Harness, state: str, holder: str) -> None:
     expect_all(harness, _race_with_authorization(state, holder), "expiring")
 
 
+@pytest.mark.soak_except("running-cancel-text0", "*(original)-text3")
 @pytest.mark.parametrize(
     ("state", "holder", "text"),
     [

@@ -14,6 +14,7 @@ from tests.support.interleavings.pairs import all_pairs
 pytestmark = pytest.mark.django_db
 
 
+@pytest.mark.soak
 def test_two_conflicting_transactions_produce_the_predicted_results(harness: Harness) -> None:
     for pair in all_pairs():
         expect_all(harness, pair, "pairs")

@@ -31,6 +31,7 @@ def _scenario(setup_name: str, *names: str, with_rollbacks: bool = True) -> Inte
     return Interleaving(setup, tuple(actions[name] for name in names), with_rollbacks=with_rollbacks)
 
 
+@pytest.mark.soak_except("running, expired-requeue", "running again, expired-exhaust")
 @pytest.mark.parametrize(("setup", "recovery"), CLAIM_CANCEL_RECOVERY)
 def test_interleaving_model_matches_the_database_in_a_three_way_race(
     harness: Harness, setup: str, recovery: str
@@ -38,6 +39,7 @@ def test_interleaving_model_matches_the_database_in_a_three_way_race(
     expect_all(harness, _scenario(setup, "claim", "cancel", recovery), "triples")
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize(("setup", "recovery"), AUTHORIZE_STOP_RECOVERY_RENEW)
 def test_interleaving_model_matches_the_database_in_a_four_way_race(
     harness: Harness, setup: str, recovery: str

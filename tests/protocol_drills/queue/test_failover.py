@@ -96,6 +96,7 @@ def test_rewind_check_does_not_trust_the_mark_on_the_old_server(
         assert managed.new.exists(MARK_KEY)
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 @pytest.mark.django_db(transaction=True, databases=ALIASES)
 def test_export_of_a_killed_worker_is_delivered_once_after_a_failover(

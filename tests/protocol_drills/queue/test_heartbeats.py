@@ -65,6 +65,7 @@ def revoke_outbox_access() -> Iterator[None]:
             cursor.execute("GRANT UPDATE (published_at) ON outbox TO exports_dispatcher")
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker", "_running_processes")
 def test_stalled_consumer_and_dispatcher_are_reported_as_down(recipient: Recipient) -> None:
@@ -79,6 +80,7 @@ def test_stalled_consumer_and_dispatcher_are_reported_as_down(recipient: Recipie
     wait_until_down()
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker", "_running_processes")
 def test_queue_heartbeat_continues_while_every_worker_thread_is_busy(recipient: Recipient) -> None:

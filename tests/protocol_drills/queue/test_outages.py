@@ -30,6 +30,7 @@ def relay(stack: Stack) -> Iterator[Relay]:
         yield started_relay
 
 
+@pytest.mark.soak
 def test_worker_recovers_if_it_starts_during_a_broker_outage(
     stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:
@@ -44,6 +45,7 @@ def test_worker_recovers_if_it_starts_during_a_broker_outage(
         worker.until(lambda: reload(job).status == Status.COMPLETED)
 
 
+@pytest.mark.soak
 def test_worker_shuts_down_gracefully_during_a_broker_outage(
     stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:

@@ -12,6 +12,7 @@ from tests.support.processes import running_worker, worker_environment
 from tests.support.waiting import wait_until
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
 @pytest.mark.django_db(transaction=True, databases=["default", "worker"])

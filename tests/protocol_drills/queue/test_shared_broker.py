@@ -23,6 +23,7 @@ from tests.support.servers.clusters import use_cluster
 pytestmark = [pytest.mark.usefixtures("empty_broker"), pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 def test_both_installations_log_that_they_share_the_broker(stack: Stack, recipient: Recipient, spool: Path) -> None:
     staging_environment = worker_environment(stack.broker.url(), spool)

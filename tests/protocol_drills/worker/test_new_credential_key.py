@@ -34,6 +34,7 @@ def are_delivered(jobs: list[ExportJob]) -> bool:
     return {reload(job).status for job in jobs} == {Status.COMPLETED}
 
 
+@pytest.mark.soak
 def test_old_credential_key_is_not_needed_after_reencryption(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:

@@ -91,6 +91,12 @@ def test_repeated_rename_needs_an_intent_of_its_own(
     assert (intents, len(server.list_received())) == ((1, 0) if is_taken_over else (2, 1))
 
 
+@pytest.mark.soak_except(
+    "request-record_publishing-1",
+    "request-append_evidence-1",
+    "response-record_publishing-2",
+    "late_commit-append_evidence-2",
+)
 @pytest.mark.parametrize("nth", [1, 2])
 @pytest.mark.parametrize("statement", ["record_publishing", "append_evidence"])
 @pytest.mark.parametrize("loss", ["request", "response", "late_commit"])

@@ -13,7 +13,8 @@ def assert_detected(module: str, source: str, directory: Path, *arguments: str) 
     """Assert that pytest, run with `arguments`, has a failing test if `module` has the given source."""
     mutant = directory / "mutant.py"
     mutant.write_text(source, encoding="utf-8")
-    command = [sys.executable, "-m", __name__, module, str(mutant), "-qx", "-m", "not soak", *arguments]
+    every_case = ("-m", "not soak or soak_except")
+    command = [sys.executable, "-m", __name__, module, str(mutant), "-qx", *every_case, *arguments]
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=300)
     assert done.returncode == pytest.ExitCode.TESTS_FAILED, f"No test detects the mutant:\n{done.stdout}"
 

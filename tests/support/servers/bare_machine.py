@@ -12,6 +12,7 @@ import pytest
 
 from config import postgres_programs
 from config.embedded import builds, installers, postgres
+from config.management.commands import run, update_servers
 
 VALKEY = "Valkey server v=9.1.0 sha=00000000:0 malloc=jemalloc-5.3.0 bits=64 build=4f1c"
 _POSTGRES_PROGRAMS = ("postgres", "initdb", "pg_dump", "pg_restore", "psql")
@@ -92,6 +93,8 @@ class BareMachine:
         monkeypatch.setattr(installers, "SHARED_SERVERS_DIRECTORY", root / "shared")
         monkeypatch.setattr(builds, "install_wheel", self._install_wheel)
         monkeypatch.setattr(postgres, "get_server_account", lambda _data: {})
+        for command in (run, update_servers):
+            monkeypatch.setattr(command, "handle_stop_signals", lambda: None)  # They would outlast the test.
 
         download = installers._download_environment
 
