@@ -152,6 +152,7 @@ def test_restore_brings_back_every_row_and_freezes(
     assert re.findall(r"^> ([\w-]+),", compare_servers(source, target, tmp_path), re.MULTILINE) == [str(lost.id)]
 
 
+@pytest.mark.soak
 def test_interrupted_restore_leaves_the_database_empty(
     source: dict[str, str], target: dict[str, str], tmp_path: Path
 ) -> None:

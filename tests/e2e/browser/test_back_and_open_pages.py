@@ -66,7 +66,7 @@ def expect_used_form(page: Page) -> None:
         page.get_by_text(USED).wait_for()
 
 
-@pytest.mark.soak_except("False")
+@pytest.mark.soak
 @pytest.mark.parametrize("is_download", [False, True])
 def test_back_after_a_start_names_the_export_and_offers_a_new_form(
     owner: BrowserTab, printer: Destination, *, is_download: bool

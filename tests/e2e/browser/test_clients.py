@@ -14,6 +14,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 ADMINISTRATORS = "Export administrators"
 
 
+@pytest.mark.soak
 def test_client_token_is_shown_once_and_can_be_revoked(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> None:
     ann = open_tab(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
     page = ann.open("/admin/exports/client/")

@@ -76,6 +76,7 @@ def find_scrolling_lists(tab: BrowserTab) -> list[str]:
     return list(tab.page.evaluate(FIND_SCROLLING_LISTS))
 
 
+@pytest.mark.soak
 def test_main_pages_pass_accessibility_checks_on_a_phone(
     open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str]
 ) -> None:

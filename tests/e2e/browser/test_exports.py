@@ -301,7 +301,7 @@ def test_user_can_start_an_export_and_run_it_again(
     expect(page.get_by_label("Value")).to_have_value("Berlin")
 
 
-@pytest.mark.soak_except("True")
+@pytest.mark.soak
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_new_schedule_shows_next_runs(
     open_tab: Callable[..., BrowserTab], destination: Destination, tenant: Tenant, *, has_scripts: bool

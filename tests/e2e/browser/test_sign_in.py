@@ -53,6 +53,7 @@ def enter_code(tab: BrowserTab, code: str, button: str = "Sign In") -> None:
     press(tab, button)
 
 
+@pytest.mark.soak
 @pytest.mark.usefixtures("rita")
 def test_user_can_sign_in_with_an_authenticator_app(anonymous: BrowserTab, open_tab: Callable[..., BrowserTab]) -> None:
     page = anonymous.page

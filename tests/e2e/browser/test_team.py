@@ -22,6 +22,7 @@ def create_account(page: Page) -> None:
     page.wait_for_url("**/admin/")
 
 
+@pytest.mark.soak
 def test_first_user_invites_a_colleague(open_tab: Callable[..., BrowserTab]) -> None:
     owner = open_tab(None)
     page = owner.open(reverse("setup", args=[make_setup_token()]))

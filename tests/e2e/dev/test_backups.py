@@ -122,6 +122,7 @@ def try_to_send(client: Client, service: Process, directory: Path, exports: list
     wait_for(service, lambda: all(is_refused(each) or client.call(f"{each}/")["attempt_count"] for each in exports))
 
 
+@pytest.mark.soak
 @pytest.mark.timeout(600)  # It starts dozens of processes, one after another.
 def test_neither_a_restore_nor_a_copied_directory_sends_anything_twice(
     stack: Stack, partner: PartnerAccount, root: Path

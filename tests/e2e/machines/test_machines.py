@@ -3,7 +3,6 @@
 No export may be lost or duplicated, even during a network partition.
 """
 
-import os
 import time
 from pathlib import Path
 from uuid import UUID
@@ -27,12 +26,8 @@ pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),
 ]
 
-SMALL = (60, 240.0)
-LARGE = pytest.param((200 * SCALE, 600.0 * SCALE), marks=pytest.mark.soak)
-"""The size of the soak test, as a pair: (number of exports, timeout in seconds)."""
-SKIP_AS_ROOT = pytest.mark.skipif(
-    os.geteuid() == 0, reason="Covered by the network partition test when running as root"
-)
+EXPORT_COUNT = 200 * SCALE
+TIMEOUT_SECONDS = 600.0 * SCALE
 TWO_LEASES_SECONDS = 2 * float(DEFAULT_VARIABLES["EXPORT_LEASE_SECONDS"])
 SLOTS = 4
 """The number of exports that one worker runs at once.
@@ -41,33 +36,30 @@ This is also the maximum number of deliveries that a network partition can inter
 """
 
 
-@pytest.mark.parametrize("size", [pytest.param(SMALL, marks=SKIP_AS_ROOT), LARGE])
+@pytest.mark.soak
 def test_deployment_with_multiple_workers_delivers_every_export_once(
-    size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path
+    stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:
-    count, seconds = size
     network = one_machine()
     recipient = RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
     with watching(partner.directory) as log, run_deployment(network, stack.broker.url(), tmp_path) as deployment:
         requested = create_exports(
-            count, recipient, ApiTestClientFactory.create(tenants=[recipient.tenant]), deployment.web
+            EXPORT_COUNT, recipient, ApiTestClientFactory.create(tenants=[recipient.tenant]), deployment.web
         )
-        wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
+        wait_until(lambda: deployment.check_processes() and is_idle(), TIMEOUT_SECONDS)
         shares = [len(claimed_by(process.pid)) for process in deployment.workers]
 
     assert verify_deliveries(requested, recipient, max_interrupted=0) == 0
-    assert sum(shares) == count
+    assert sum(shares) == EXPORT_COUNT
     assert all(shares), shares
     assert {log.appearances(name) for name, _ in log.events if name.startswith("contacts-")} == {1}
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("size", [SMALL, LARGE])
 def test_network_partition_neither_loses_nor_duplicates_exports(
-    size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path, increment_counter: IncrementCounter
+    stack: Stack, partner: PartnerAccount, tmp_path: Path, increment_counter: IncrementCounter
 ) -> None:
     require_root()
-    exports, seconds = size
     ports = (stack.postgres.port, stack.broker.port, partner.port)
     with three_machines(ports, tmp_path, skewed_clocks(minutes=10)) as network, watching(partner.directory) as log:
         recipient = RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
@@ -75,21 +67,21 @@ def test_network_partition_neither_loses_nor_duplicates_exports(
         with run_deployment(network, stack.broker.url(), tmp_path) as deployment:
             worker = deployment.workers[-1]
             machine = network.machines[-1]
-            requested = create_exports(exports // 2, recipient, api_client, deployment.web)
-            wait_until(lambda: deployment.check_processes() and bool(claimed_by(worker.pid)), seconds)
+            requested = create_exports(EXPORT_COUNT // 2, recipient, api_client, deployment.web)
+            wait_until(lambda: deployment.check_processes() and bool(claimed_by(worker.pid)), TIMEOUT_SECONDS)
             with machine.partitioned():
-                requested |= create_exports(exports - exports // 2, recipient, api_client, deployment.web)
+                requested |= create_exports(EXPORT_COUNT // 2, recipient, api_client, deployment.web)
                 time.sleep(TWO_LEASES_SECONDS)  # The partition must outlast the leases.
                 worker.wait_for("periodic_job_failed")
-            wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
+            wait_until(lambda: deployment.check_processes() and is_idle(), TIMEOUT_SECONDS)
             before = claimed_by(worker.pid)
             wait_until(
                 lambda: has_resumed(
                     create_exports(1, recipient, api_client, deployment.web), requested, worker.pid, before
                 ),
-                seconds,
+                TIMEOUT_SECONDS,
             )
-            wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
+            wait_until(lambda: deployment.check_processes() and is_idle(), TIMEOUT_SECONDS)
         unknown = verify_deliveries(requested, recipient, max_interrupted=SLOTS)
 
     assert {log.appearances(name) for name, _ in log.events if name.startswith("contacts-")} == {1}

@@ -96,6 +96,7 @@ def test_every_setting_that_is_named_like_a_secret_is_treated_as_one() -> None:
     assert suspects - SECRETS == {"PUBLIC_URL", "OIDC_URL", "BACKUP_PGP_KEY", "DATABASE_UNHASHED_PASSWORDS"}
 
 
+@pytest.mark.soak
 @pytest.mark.processes
 def test_settings_arrive_in_each_process_under_serve_even_without_time_zone_files(tmp_path: Path) -> None:
     (tmp_path / "recording.py").write_text(RECORDING_SETTINGS)

@@ -167,7 +167,7 @@ def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm:
         assert "Could not read" not in text_of(manager.get("/admin/attention/"))
 
 
-@pytest.mark.soak_except("postgresql")
+@pytest.mark.soak
 def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
     set_up(
         manager,

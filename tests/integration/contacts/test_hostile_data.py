@@ -45,6 +45,7 @@ def memory_below(limit: int) -> Iterator[None]:
     assert peak < limit
 
 
+@pytest.mark.soak_except("memory")
 @pytest.mark.parametrize(
     ("rows", "message"),
     [

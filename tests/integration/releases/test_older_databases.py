@@ -77,7 +77,7 @@ def fail(database: ScratchDatabase, *command: str | Path) -> str:
     return result.stderr
 
 
-@pytest.mark.soak_except("data")
+@pytest.mark.soak
 @pytest.mark.parametrize(
     ("older", "advice"),
     [(SCHEMA_OF_1_2, "Upgrade it with version 1.3 first"), (OLD_LIST, "with version 1.3, and take these steps")],

@@ -90,7 +90,7 @@ def test_warning_of_a_missing_file_gives_way_to_that_of_old_ones(make_office: Ma
     assert TOO_OLD in text_of(office.user.get(find_warning_url(office)))
 
 
-@pytest.mark.soak_except("one contact is-changes")
+@pytest.mark.soak
 @pytest.mark.parametrize("content", ["full", "changes"])
 @pytest.mark.parametrize("uploaded", [PEOPLE[3:], PEOPLE[3:4]], ids=["all is dropped", "one contact is"])
 def test_constant_modification_time_is_reported_once_it_drops_data(

@@ -77,6 +77,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 OPERATORS = "Export operators"
 STAFF = "Reconciliation staff"
 ACTING_ROLES = (OPERATORS, APPROVERS, STAFF)
+BYSTANDERS = sorted(GROUPS.keys() - ACTING_ROLES)
 RUN_AGAIN = {OPERATORS: "Run again", "Downloaders": "Run again"}
 REPLACE = {OPERATORS: "Replace", APPROVERS: "Replace"}
 EMAIL = "Copy an email for them"
@@ -158,9 +159,10 @@ def is_accepted(web_client: RoleClient, job: ExportJob, action: str) -> bool:
 @pytest.mark.parametrize(
     ("cases", "roles"),
     [
-        pytest.param(EVERY_STATUS, GROUPS, id="statuses"),
+        pytest.param(EVERY_STATUS, ACTING_ROLES, id="statuses"),
+        pytest.param(EVERY_STATUS, BYSTANDERS, id="statuses, bystanders"),
         pytest.param(FURTHER_CASES, ACTING_ROLES, id="further"),
-        pytest.param(FURTHER_CASES, sorted(GROUPS.keys() - ACTING_ROLES), id="bystanders", marks=pytest.mark.soak),
+        pytest.param(FURTHER_CASES, BYSTANDERS, id="further, bystanders"),
     ],
 )
 def test_every_role_is_offered_exactly_what_is_accepted(

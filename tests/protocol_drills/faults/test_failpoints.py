@@ -113,6 +113,7 @@ def test_invariants_hold_after_a_lost_connection(
     )
 
 
+@pytest.mark.soak_except("create-*", "dispatch-*", "cancel-*", "deliver-*", "stop-*", "requeue-*", "resolve-*")
 @all_cases
 def test_invariants_hold_after_sigkill(
     case: tuple[Scenario, str], partner: PartnerAccount, spool: Path, increment_counter: IncrementCounter

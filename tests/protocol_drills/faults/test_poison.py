@@ -81,6 +81,7 @@ def run_until_idle(environment: dict[str, str], directory: Path) -> int:
     return supervisor.crashes
 
 
+@pytest.mark.soak
 def test_export_fails_after_repeatedly_crashing_its_worker(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:

@@ -14,6 +14,19 @@ pytestmark = pytest.mark.django_db
 
 
 # In a second attempt, only the attempt's ID keeps the first from writing, because the status is the one it expects.
+@pytest.mark.soak_except(
+    "queued",
+    "running",
+    "running, *",
+    "delivering*",
+    "unknown",
+    "completed",
+    "not delivered",
+    "stopped",
+    "canceled",
+    "rejected",
+    "*unknown original: running",
+)
 @pytest.mark.parametrize("name", SETUPS)
 def test_in_memory_model_predicts_the_result_of_each_single_action(harness: Harness, name: str) -> None:
     setup = SETUPS[name]
