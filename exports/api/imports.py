@@ -26,12 +26,12 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.import_settings import DELIMITERS, ImportSettings, Question, UnknownColumns
 from exports.imports.background import describe_wait
-from exports.imports.history import parse_as_of
-from exports.imports.lifecycle import answer_question, cancel_import, confirm_import, submit_import
+from exports.imports.checking.history import parse_as_of
 from exports.imports.reading.encodings import ENCODINGS, find_encoding
 from exports.imports.reading.questions import ANSWERS, KEEP
-from exports.imports.report import COUNTS
-from exports.imports.uploads import CHUNK_BYTES
+from exports.imports.reporting.report import COUNTS
+from exports.imports.state.lifecycle import answer_question, cancel_import, confirm_import, submit_import
+from exports.imports.state.uploads import CHUNK_BYTES
 from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.models.import_fields import Risk
 from exports.purposes import PURPOSE_NAMES, parse_purposes

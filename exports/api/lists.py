@@ -16,7 +16,7 @@ from exports.api.strict import IdField, PageQuery, StrictSerializer, TenantQuery
 from exports.choices import ListKind
 from exports.contacts.fields import ContactDataError
 from exports.contacts.lists import MAX_AGE_DAYS, check_name, create_list, delete_list, find_contracts, set_max_age
-from exports.imports.lists import import_recipients
+from exports.imports.targets.lists import import_recipients
 from exports.models import ClientScope, ExportJob, IdentifierList, ImportMode, ImportSource, ImportTarget
 from exports.queries.exports import as_uuid
 

@@ -1,6 +1,6 @@
 """Creates, changes and deletes lists. Each change is recorded in the audit log.
 
-Imports fill a list; see `exports.imports.lists`. Conditions test it; see `exports.files.list_conditions`.
+Imports fill a list; see `exports.imports.targets.lists`. Conditions test it; see `exports.files.list_conditions`.
 """
 
 from array import array

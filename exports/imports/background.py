@@ -19,10 +19,10 @@ from exports import metrics
 from exports.background.backlogs import Backlog, claim_next, lock_next
 from exports.background.cron import run_due
 from exports.conf import IMPORT_THREADS
-from exports.imports import holds
-from exports.imports.lease import ImportStoppedError, lease_expiry
-from exports.imports.lifecycle import lock_sync, start_scheduled_sync
 from exports.imports.runner import run_import
+from exports.imports.state import holds
+from exports.imports.state.lease import ImportStoppedError, lease_expiry
+from exports.imports.state.lifecycle import lock_sync, start_scheduled_sync
 from exports.models import ContactImport, ImportSource, ImportStatus, Sync
 from exports.models.base import ClockTimestamp
 from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES

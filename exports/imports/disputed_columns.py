@@ -12,8 +12,8 @@ from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.import_settings import ImportSettings
 from exports.imports.earlier_mappings import MappingHistory
-from exports.imports.field_uses import FieldUse, describe_uses, group_field_uses, may_hold_opt_outs
-from exports.imports.opt_out_labels import suggest_opt_out_value, suggest_postal_opt_out
+from exports.imports.mapping.field_uses import FieldUse, describe_uses, group_field_uses, may_hold_opt_outs
+from exports.imports.mapping.opt_out_labels import suggest_opt_out_value, suggest_postal_opt_out
 from exports.imports.reading.aliases import simplify
 from exports.imports.repeats import find_repeated
 from exports.models import ContactField, ContactImport, ImportSource

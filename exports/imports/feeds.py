@@ -11,7 +11,7 @@ from typing import IO, Final
 from exports.contacts.fields import ContactDataError
 from exports.contacts.matching.identifiers import get_hasher
 from exports.import_settings import Question
-from exports.imports.history import find_completed
+from exports.imports.checking.history import find_completed
 from exports.imports.reading.charsets import WESTERN
 from exports.imports.reading.questions import ANSWERS, Memory
 from exports.imports.reading.tables import open_table

@@ -25,7 +25,7 @@ class Risk:
             has this risk and does not fill the field records its sender's answer.
         question: A `Question`, if the import needs an answer instead of a confirmation.
         choices: The likely answers to it.
-        lost_rows: Digests of the rows that cannot be used, if that is the risk. See `exports.imports.lost_rows`.
+        lost_rows: Digests of the rows that cannot be used, if that is the risk.
     """
 
     summary: str

@@ -48,7 +48,7 @@ RESTART_DELAY: Final = timedelta(seconds=30)
 
 
 class Resolution(models.TextChoices):
-    """Why a finished import no longer needs attention. See `exports.imports.holds`."""
+    """Why a finished import no longer needs attention. See `exports.imports.state.holds`."""
 
     NONE = "none"
     SKIPPED = "skipped"

@@ -25,7 +25,7 @@ class IdentifierList(models.Model):
     """0 until the first import. It increases with each later import that changes the entries."""
     size = models.BigIntegerField(default=0)
     filled_at = models.DateTimeField(null=True)
-    """The time of its data, which can be long before the import. See `exports.imports.age.renew_age()`."""
+    """The time of its data, which can be long before the import. See `exports.imports.checking.age.renew_age()`."""
 
     class Meta:
         db_table = "lists"

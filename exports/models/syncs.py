@@ -146,13 +146,13 @@ class SyncFileQuerySet(models.QuerySet["SyncFile"]):
     def mark(self, state: FileState, **values: Any) -> None:
         """Give `state` and `values` to those of the files that can reach that state. Nothing else changes a state.
 
-        `exports.imports.sync_files` decides on each change, except that a file fails together with its import.
+        `exports.imports.state.sync_files` decides on each change, except that a file fails together with its import.
         """
         self.filter(state__in=_FILE_TRANSITIONS[state]).update(state=state, **values)
 
 
 class SyncFile(models.Model):
-    """One version of a file that a sync has listed. The oldest data sorts first. See `exports.imports.sync_files`."""
+    """One version of a file that a sync has listed. The oldest data sorts first."""
 
     sync = models.ForeignKey(Sync, on_delete=models.CASCADE, related_name="files", db_index=False)
     name = models.TextField(null=True)

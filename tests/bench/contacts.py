@@ -8,7 +8,7 @@ from pathlib import Path
 from config import startup
 from exports.import_settings import ImportSettings, UnknownColumns
 from exports.imports.background import run_queued_imports
-from exports.imports.lifecycle import submit_import
+from exports.imports.state.lifecycle import submit_import
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus, Tenant
 from tests.bench.bench import Bench
 from tests.bench.crm_file import get_crm_file

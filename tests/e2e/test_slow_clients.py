@@ -20,7 +20,7 @@ from django.contrib.auth.models import User
 
 from config.dev.stack import Stack
 from config.embedded.directory import LOOPBACK, find_free_port, is_listening
-from exports.imports.uploads import open_upload
+from exports.imports.state.uploads import open_upload
 from exports.models import ContactImport, Tenant
 from exports.states import Status
 from exports.support.program import BASE_DIR

@@ -11,7 +11,7 @@ from django.core.management import call_command
 from exports.contacts.fields import get_fields
 from exports.contacts.store import delete_contacts
 from exports.imports import background
-from exports.imports.lifecycle import submit_import
+from exports.imports.state.lifecycle import submit_import
 from exports.models import Contact, ContactImport, Tenant
 from tests.support.console.pages import fields_of, submit_form
 from tests.support.roles import RoleClient, role

@@ -17,10 +17,10 @@ from exports.choices import FieldType
 from exports.contacts.matching.identifiers import get_store
 from exports.contacts.parsing import ValueParser
 from exports.import_settings import ImportSettings
-from exports.imports.changed_cells import CellComparer
-from exports.imports.lifecycle import cancel_import, confirm_import
-from exports.imports.report import Example
-from exports.imports.uploads import DELETED, find_problem_rows, read_excerpt
+from exports.imports.applying.changed_cells import CellComparer
+from exports.imports.reporting.report import Example
+from exports.imports.state.lifecycle import cancel_import, confirm_import
+from exports.imports.state.uploads import DELETED, find_problem_rows, read_excerpt
 from exports.models import Contact, ContactChange, ContactImport, ContactStore, ImportMode, ImportStatus, Tenant
 from tests.support.audit import find_violations
 from tests.support.contacts import queue, run_imports
@@ -177,7 +177,7 @@ def compare_random_nights(tenant: Tenant, crm: NightlyCrm, mode: ImportMode, nig
             for owner in (tenant, twin):
                 complete(preview(owner, newer, mode=mode, settings=crm.settings))
 
-        with patch("exports.imports.pipeline.BATCH_SIZE", 16), spy_on_merge() as merge_spy:
+        with patch("exports.imports.applying.pipeline.BATCH_SIZE", 16), spy_on_merge() as merge_spy:
             with parsing_whole_rows():
                 complete(preview(twin, content, **values))
                 merge_spy.reset_mock()

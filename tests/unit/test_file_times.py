@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from exports.imports.file_times import get_file_time
+from exports.imports.state.file_times import get_file_time
 from exports.models import Sync
 
 UPLOADED_AT = datetime(2037, 3, 6, 2, tzinfo=UTC)

@@ -27,7 +27,7 @@ from exports.contacts.fields import add_field, get_fields, mark_opt_out
 from exports.contacts.lists import create_list
 from exports.contracts.contract import Contract
 from exports.contracts.versions import load_versions, read_contract
-from exports.imports.opt_out_labels import suggest_purposes
+from exports.imports.mapping.opt_out_labels import suggest_purposes
 from exports.imports.runner import import_file
 from exports.models import (
     Channel,

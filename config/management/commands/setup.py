@@ -16,7 +16,7 @@ from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
 from exports.database.schema import find_mismatch, find_obstacle
 from exports.errors import ExportError
-from exports.imports.rehashing import rehash_contacts
+from exports.imports.applying.rehashing import rehash_contacts
 from exports.support.credentials import SecretError
 from exports.support.program import PROGRAM, locate_page
 

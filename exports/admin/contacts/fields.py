@@ -27,14 +27,14 @@ from exports.contacts.fields import (
     relabel_field,
 )
 from exports.import_settings import ImportSettings
-from exports.imports.field_changes import (
+from exports.imports.mapping.opt_out_labels import suggest_purposes
+from exports.imports.targets.field_changes import (
     find_partners_using,
     rename_field,
     request_conversion,
     request_deletion,
     request_role,
 )
-from exports.imports.opt_out_labels import suggest_purposes
 from exports.models import ContactField
 
 FIELD: Final = RecordType(ContactField.objects.all(), "tenant_id", navigation.FIELDS)

@@ -38,8 +38,8 @@ from exports.contacts.lists import (
 )
 from exports.files.list_conditions import count_on_list
 from exports.import_settings import Question
-from exports.imports.lists import import_recipients
 from exports.imports.reading.questions import SKIP, UNASKED
+from exports.imports.targets.lists import import_recipients
 from exports.models import (
     AuthorizedFile,
     CreationRequest,

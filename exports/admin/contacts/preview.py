@@ -9,11 +9,11 @@ from django.utils.text import capfirst
 from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import looks_like_several, looks_national
-from exports.imports.identifier_rows import label_part
-from exports.imports.mapping import make_label
-from exports.imports.opt_out_labels import suggest_purposes
-from exports.imports.report import MAX_EXAMPLE_LENGTH, SKIPPED, Example, format_lines
-from exports.imports.uploads import DELETED, find_problem_rows, read_excerpt
+from exports.imports.mapping.headers import make_label
+from exports.imports.mapping.opt_out_labels import suggest_purposes
+from exports.imports.reporting.report import MAX_EXAMPLE_LENGTH, SKIPPED, Example, format_lines
+from exports.imports.state.uploads import DELETED, find_problem_rows, read_excerpt
+from exports.imports.targets.identifier_rows import label_part
 from exports.models import Contact, ContactImport
 from exports.models.import_fields import ColumnSummary, Effect
 

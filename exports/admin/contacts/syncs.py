@@ -18,7 +18,7 @@ from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, RecordType
 from exports.admin.schedules.forms import DAYS, TimesForm, find_first_run, get_initial_times
 from exports.conf import get_settings
-from exports.imports.lifecycle import end_runs, start_sync
+from exports.imports.state.lifecycle import end_runs, start_sync
 from exports.models import AuditEntry, DatabaseEngine, ImportMode, Sync, TlsMode
 from exports.support.credentials import Secret, encrypt
 

@@ -26,7 +26,7 @@ from exports.contracts.selection import (
 )
 from exports.files.columns import get_column_fields
 from exports.files.conditions import Fields, get_field
-from exports.imports.mapping import find_id_column, match_headers
+from exports.imports.mapping.headers import find_id_column, match_headers
 from exports.imports.reading.aliases import simplify
 
 _WITHOUT_FIELD: Final = {f":{name}": name for name, traits in FORMATS.items() if not traits.types}

@@ -10,7 +10,7 @@ from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contacts.list_matches import find_postal_lists
 from exports.contracts.presets import load_presets
 from exports.files.conditions import Fields
-from exports.imports.opt_out_labels import mentions_postal_consent, suggest_postal_opt_out
+from exports.imports.mapping.opt_out_labels import mentions_postal_consent, suggest_postal_opt_out
 from exports.models import Contact, ContactField
 from exports.purposes import Purpose
 from exports.queries.contacts import count_empty_values

@@ -12,8 +12,8 @@ from typing import IO, Final
 from exports.conf import get_settings
 from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
-from exports.imports.lease import Progress
 from exports.imports.sources.retries import SourceUnavailableError
+from exports.imports.state.lease import Progress
 from exports.models import DatabaseEngine, Sync, TlsMode
 from exports.support.credentials import decrypt
 from exports.support.isolation import IsolatedError, run_isolated

@@ -16,20 +16,20 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.contracts.connection import get_terms_class
 from exports.errors import ExportError, PartnerUnavailableError
-from exports.imports import holds, sync_files
-from exports.imports.age import find_safe_time
-from exports.imports.history import find_completed
-from exports.imports.lease import ImportLease, ImportStoppedError
-from exports.imports.lifecycle import (
+from exports.imports.checking.age import find_safe_time
+from exports.imports.checking.history import find_completed
+from exports.imports.reporting.report import Report
+from exports.imports.sources import https, stalls
+from exports.imports.sources.retries import SourceUnavailableError
+from exports.imports.state import holds, sync_files
+from exports.imports.state.lease import ImportLease, ImportStoppedError
+from exports.imports.state.lifecycle import (
     lock_sync,
     queue_next_file,
     record_missed_run,
 )
-from exports.imports.report import Report
-from exports.imports.sources import https, stalls
-from exports.imports.sources.retries import SourceUnavailableError
-from exports.imports.sync_files import Version
-from exports.imports.uploads import store_upload
+from exports.imports.state.sync_files import Version
+from exports.imports.state.uploads import store_upload
 from exports.models import ContactImport, FileState, ImportStatus, Sync, SyncFile
 from exports.models.syncs import HTTPS
 from exports.support.credentials import decrypt_as

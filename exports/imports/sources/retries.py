@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from exports.background.backlogs import get_retry_delay
 from exports.contacts.fields import ContactDataError
-from exports.imports.lease import ImportLease
+from exports.imports.state.lease import ImportLease
 from exports.models import ContactImport, ImportStatus
 from exports.models.base import ClockTimestamp
 

@@ -11,7 +11,7 @@ from exports.choices import DateOrder, FieldType
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contacts.tags import TAG_SEPARATORS
 from exports.import_settings import REMEMBERED_SETTINGS, ImportSettings, UnknownColumns
-from exports.imports.report import format_lines
+from exports.imports.reporting.report import format_lines
 from exports.management.import_command import MAX_PRINTED_RUNS, ImportCommand
 from exports.models import ContactImport, ImportMode, Tenant
 

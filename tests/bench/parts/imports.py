@@ -22,7 +22,7 @@ from django.test import override_settings
 
 from config import startup
 from config.processes import PROCESSES
-from exports.imports.lifecycle import cancel_import
+from exports.imports.state.lifecycle import cancel_import
 from exports.models import Contact, ContactImport, ExportJob, ImportMode, ImportStatus, Tenant
 from exports.support.program import BASE_DIR
 from tests.bench import deployment

@@ -9,7 +9,7 @@ from django.core.management import CommandError
 from exports.choices import FieldType
 from exports.contacts.store import MAX_CHANGED_VALUES
 from exports.import_settings import ImportSettings
-from exports.imports.uploads import find_problem_rows
+from exports.imports.state.uploads import find_problem_rows
 from exports.models import Contact, ImportMode, Tenant
 from tests.support.contacts import import_text, read_values
 from tests.support.factories import ContactFieldFactory

@@ -13,7 +13,7 @@ from django.contrib.sessions.models import Session
 from django.db import connections
 from django.utils import timezone
 
-from exports.imports.lifecycle import record_missed_run, start_sync
+from exports.imports.state.lifecycle import record_missed_run, start_sync
 from exports.models import Contact, ContactImport, ImportStatus, Sync, Tenant
 from exports.support.credentials import decrypt
 from exports.support.network import LOOPBACK_NETWORKS

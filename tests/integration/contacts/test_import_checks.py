@@ -386,7 +386,7 @@ def test_failed_merge_holds_exports_until_the_same_one_is_repeated(
 
     import_text(recipient.tenant, to_csv(Crm(10).people), "--full")
     withdrawal = "id,Consent\n4,no\n"
-    with patch("exports.imports.pipeline.Pipeline.scan", side_effect=OSError):
+    with patch("exports.imports.applying.pipeline.Pipeline.scan", side_effect=OSError):
         merge(withdrawal)
 
     merge("id,Consent\n5,no\n")

@@ -14,7 +14,7 @@ from exports import metrics
 from exports.conf import IMPORT_THREADS
 from exports.contacts.store import changing_contacts
 from exports.imports import background
-from exports.imports.lifecycle import submit_import
+from exports.imports.state.lifecycle import submit_import
 from exports.models import ContactImport, Tenant
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.contacts import queue, read_values

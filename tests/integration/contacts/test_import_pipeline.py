@@ -27,12 +27,12 @@ from exports.contacts import store
 from exports.contacts.fields import get_fields
 from exports.contacts.matching.identifiers import get_hasher
 from exports.database import sessions
-from exports.imports.lease import Progress
-from exports.imports.lifecycle import cancel_import, confirm_import
-from exports.imports.pipeline import Pipeline
-from exports.imports.report import MAX_LISTED_LINES
-from exports.imports.row_hashes import RowHashes
+from exports.imports.applying.pipeline import Pipeline
+from exports.imports.applying.row_hashes import RowHashes
+from exports.imports.reporting.report import MAX_LISTED_LINES
 from exports.imports.runner import import_file
+from exports.imports.state.lease import Progress
+from exports.imports.state.lifecycle import cancel_import, confirm_import
 from exports.management import import_command
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_topics
@@ -337,7 +337,7 @@ def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[
     import_text(tenant, "id,notes\n1,old\n")
     message = f"Line {2 + rows.index('new')} repeats the ID"
 
-    with patch("exports.imports.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match=message):
+    with patch("exports.imports.applying.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match=message):
         import_text(tenant, "id,notes\n1,{}\n1,{}\n".format(*rows))
 
     assert read_values(tenant, "notes") == {"1": "old"}
@@ -379,7 +379,8 @@ KILLED_WORKER = """
 import os, signal, sys, django
 django.setup()
 from django.db import connection
-from exports.imports import background, runner
+from exports.imports import background
+from exports.imports import runner
 connection.settings_dict["NAME"] = sys.argv[1]
 runner._complete = lambda *_, **__: os.kill(os.getpid(), signal.SIGKILL)
 background.run_queued_imports()

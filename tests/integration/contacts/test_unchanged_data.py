@@ -21,8 +21,8 @@ from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.search import search_contacts
 from exports.contacts.store import ContactWriter, changing_contacts, save_contacts
 from exports.import_settings import AUTOMATIC, ImportSettings
-from exports.imports.field_changes import request_conversion, request_deletion, request_role
 from exports.imports.runner import import_file
+from exports.imports.targets.field_changes import request_conversion, request_deletion, request_role
 from exports.models import Contact, ContactField, ContactImport, ContactStore, ImportMode, ImportStatus, Tenant
 from exports.sql import execute
 from tests.support.contacts import delete, import_text, run_imports

@@ -123,7 +123,7 @@ def test_request_waits_for_a_download_that_has_passed_its_checks(
 
 @contextmanager
 def import_without_lock() -> Iterator[None]:
-    with patch("exports.imports.objections.lock_links"), patch("exports.privacy.scopes.lock_links"):
+    with patch("exports.imports.targets.objections.lock_links"), patch("exports.privacy.scopes.lock_links"):
         yield
 
 

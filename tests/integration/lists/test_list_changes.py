@@ -9,8 +9,8 @@ from exports.choices import FieldRole
 from exports.contacts.conditions import Condition
 from exports.contacts.fields import get_fields
 from exports.files.selections import build_selection, save_selection
-from exports.imports.field_changes import request_role
 from exports.imports.runner import import_file
+from exports.imports.targets.field_changes import request_role
 from exports.models import (
     AuditEntry,
     ContactImport,

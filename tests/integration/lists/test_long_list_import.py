@@ -6,7 +6,8 @@ from io import BytesIO
 
 import pytest
 
-from exports.imports import importer, runner
+from exports.imports import runner
+from exports.imports.targets import importer
 from exports.models import ImportMode, ImportStatus, ImportTarget, Tenant
 from tests.support.constants import ALIASES
 from tests.support.factories import ListFactory

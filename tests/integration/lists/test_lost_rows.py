@@ -5,7 +5,7 @@ from django.core.management import CommandError
 
 from exports.contacts.fields import add_field, mark_opt_out
 from exports.contacts.values import NO_RESULT
-from exports.imports.row_fingerprints import fingerprint_row
+from exports.imports.reporting.row_fingerprints import fingerprint_row
 from exports.models import ContactImport
 from exports.purposes import ALL_PURPOSES
 from tests.support.constants import ALIASES
@@ -128,7 +128,7 @@ def test_malformed_json_line_always_waits(tenant):
 
 
 def test_many_rows_are_remembered_as_a_whole(tenant, monkeypatch):
-    monkeypatch.setattr("exports.imports.lost_rows.MAX_REMEMBERED_ROWS", 1)
+    monkeypatch.setattr("exports.imports.checking.lost_rows.MAX_REMEMBERED_ROWS", 1)
     run(tenant, write("email", "@a.example", "@b.example"), "import_objections", "--confirm")
 
     assert run(tenant, write("email", "@b.example", "@a.example"), "import_objections") == ""

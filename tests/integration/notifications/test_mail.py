@@ -20,7 +20,7 @@ from config.dev.demo.receivers import MailServer
 from config.service_urls import mailer_options
 from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
-from exports.imports.lifecycle import start_sync
+from exports.imports.state.lifecycle import start_sync
 from exports.models import ContactImport, DestinationContract, FeedEvent, PrivacyNotice, Subscription
 from exports.notifications import sending, watch
 from exports.notifications.subscribe import change_subscription

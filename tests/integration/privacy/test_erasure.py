@@ -21,8 +21,8 @@ from config.dev.stack import Stack
 from exports.actions.create_export import create_export
 from exports.contacts.store import save_contacts
 from exports.files.deltas import compose_comparison
-from exports.imports.lifecycle import submit_import
 from exports.imports.runner import import_file
+from exports.imports.state.lifecycle import submit_import
 from exports.models import (
     Contact,
     ContactImport,

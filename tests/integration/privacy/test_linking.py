@@ -11,7 +11,7 @@ from exports.contacts.changes import Change
 from exports.contacts.fields import get_fields
 from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import ContactWriter, changing_contacts, save_contacts
-from exports.imports.field_changes import rename_field
+from exports.imports.targets.field_changes import rename_field
 from exports.models import Contact, PrivacyRequest
 from exports.privacy.requests import record_objections
 from exports.privacy.subjects import Subject

@@ -6,7 +6,7 @@ from django.core.management import CommandError
 from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.import_settings import AUTOMATIC
-from exports.imports.field_changes import request_conversion, request_deletion
+from exports.imports.targets.field_changes import request_conversion, request_deletion
 from exports.models import Contact, ContactImport, FeedEvent, Selection
 from exports.notifications import watch
 from tests.support.console.pages import submit_form, text_of

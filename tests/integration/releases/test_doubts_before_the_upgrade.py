@@ -8,7 +8,7 @@ import pytest
 
 from exports.choices import IdentifierKind
 from exports.contacts.matching.identifiers import Details, get_hasher
-from exports.imports.rehashing import rehash_contacts
+from exports.imports.applying.rehashing import rehash_contacts
 from exports.models import ClientScope, Contact, ContactStore, Tenant
 from exports.sql import execute
 from tests.support.constants import ALIASES

@@ -18,8 +18,8 @@ from exports.contacts.store import save_contacts
 from exports.contracts.versions import forget_contracts
 from exports.delivery.evidence import encode
 from exports.errors import NewerDataError
-from exports.imports.field_changes import rename_field
 from exports.imports.runner import import_file
+from exports.imports.targets.field_changes import rename_field
 from exports.models import (
     ContactField,
     ContactImport,

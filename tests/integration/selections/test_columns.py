@@ -17,7 +17,7 @@ from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.store import save_contacts
 from exports.errors import SelectionError
 from exports.files.source import ContactQuery
-from exports.imports.field_changes import rename_field
+from exports.imports.targets.field_changes import rename_field
 from exports.models import ExportJob, ExportRejection, FormerIdentifiers, Hold, Schedule
 from exports.states import Status
 from tests.support import decisions

@@ -10,7 +10,7 @@ from exports.contacts.fields import get_fields, mark_opt_out
 from exports.contracts.presets import load_presets
 from exports.files.review import review_file
 from exports.files.source import ContactQuery
-from exports.imports.opt_out_labels import suggest_purposes
+from exports.imports.mapping.opt_out_labels import suggest_purposes
 from exports.models import AuthorizedFile, Contact
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text

@@ -9,7 +9,7 @@ from exports.choices import FieldType
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.store import save_contacts
 from exports.files.selections import RULE_IS_FIXED, SEQUENTIAL
-from exports.imports.field_changes import rename_field
+from exports.imports.targets.field_changes import rename_field
 from exports.models import Contact, ExportJob, Selection
 from exports.privacy.disclosures import find_disclosures
 from exports.states import Status

@@ -8,7 +8,7 @@ import pytest
 from django.core.management import call_command
 
 from exports.contacts.fields import ContactDataError
-from exports.imports.field_changes import rename_field
+from exports.imports.targets.field_changes import rename_field
 from exports.models import Contact, ContactField, Selection
 from tests.support.constants import ALIASES
 from tests.support.privacy import erase

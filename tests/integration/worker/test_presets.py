@@ -10,7 +10,7 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports.contacts.fields import get_fields
 from exports.contracts.presets import load_presets
-from exports.imports.field_changes import rename_field
+from exports.imports.targets.field_changes import rename_field
 from tests.support.factories import ContactFactory, ExportFactory, RecipientFactory, TenantFactory
 from tests.support.worker import LocalWorker
 

@@ -5,7 +5,7 @@ from importlib import import_module
 import pytest
 
 from exports.choices import OptOutValue
-from exports.imports.opt_out_labels import suggest_opt_out_value, suggest_purposes
+from exports.imports.mapping.opt_out_labels import suggest_opt_out_value, suggest_purposes
 from exports.purposes import MARKETING, Purpose
 
 

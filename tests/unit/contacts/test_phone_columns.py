@@ -3,8 +3,8 @@
 import pytest
 
 from exports.choices import FieldType
-from exports.imports.mapping import suggest_types
-from exports.imports.possible_phones import may_hold_phones
+from exports.imports.mapping.possible_phones import may_hold_phones
+from exports.imports.mapping.samples import suggest_types
 
 
 def suggest_type(heading: str, value: str) -> FieldType:

@@ -3,7 +3,7 @@
 Each contact stores a hash of the row that it was imported from. The first step finds the rows with unknown hashes, and
 writes them to a temporary file. The second step parses and saves those rows. A daily import therefore takes little
 longer than reading the file, and contacts are locked only briefly. Of a row whose identifiers are unchanged, only the
-other changed cells are parsed; see `exports.imports.changed_cells`.
+other changed cells are parsed; see `exports.imports.applying.changed_cells`.
 """
 
 import pickle
@@ -27,15 +27,15 @@ from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, m
 from exports.contacts.store import BATCH_SIZE, ContactWriter, Prepared, ValueUpdate
 from exports.contacts.values import describe_unreadable, is_readable, read_array
 from exports.contacts.write_log import Coverage, NewerWrites
-from exports.imports.changed_cells import CellComparer, ChangedRow
-from exports.imports.checks import Checks
-from exports.imports.column_plan import ColumnPlan
-from exports.imports.lease import Progress
+from exports.imports.applying.changed_cells import CellComparer, ChangedRow
+from exports.imports.applying.column_plan import ColumnPlan
+from exports.imports.applying.row_hashes import HASH_BYTES, RowHashes, hash_rows
+from exports.imports.checking.checks import Checks
 from exports.imports.reading.phone_columns import join_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table
-from exports.imports.report import MAX_LISTED_LINES, MAX_PROBLEM_ROWS, ColumnReport, Report, format_lines
-from exports.imports.row_hashes import HASH_BYTES, RowHashes, hash_rows
+from exports.imports.reporting.report import MAX_LISTED_LINES, MAX_PROBLEM_ROWS, ColumnReport, Report, format_lines
+from exports.imports.state.lease import Progress
 from exports.models import Contact
 from exports.sql import execute
 

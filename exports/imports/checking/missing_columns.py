@@ -9,7 +9,7 @@ from itertools import chain
 from exports.contacts.fields import get_fields
 from exports.import_settings import ImportSettings
 from exports.imports.earlier_mappings import MappingHistory
-from exports.imports.field_uses import FieldUse, describe_uses, group_field_uses
+from exports.imports.mapping.field_uses import FieldUse, describe_uses, group_field_uses
 from exports.models import ContactField, ContactImport, ImportMode
 from exports.models.import_fields import Risk
 

@@ -12,9 +12,9 @@ from exports.contacts.changes import is_identifying
 from exports.contacts.matching.mentions import list_mentions
 from exports.contacts.parsing import ValueChange, ValueParser
 from exports.contacts.store import MAX_CHANGED_VALUES, StoredTexts
-from exports.imports.column_plan import ColumnPlan
-from exports.imports.mapping import get_parse_options
-from exports.imports.row_hashes import hash_row
+from exports.imports.applying.column_plan import ColumnPlan
+from exports.imports.applying.row_hashes import hash_row
+from exports.imports.mapping.settings import get_parse_options
 
 
 class ChangedRow(NamedTuple):

@@ -10,7 +10,10 @@ from exports.choices import LinkState
 from exports.contacts.fields import MappingError
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
 from exports.contacts.matching.identifiers import ADDRESS_PARTS, Hasher, find_emails, get_hasher
-from exports.imports.identifier_rows import (
+from exports.imports.reading.tables import Table
+from exports.imports.reporting.report import Report
+from exports.imports.state.lease import Progress
+from exports.imports.targets.identifier_rows import (
     IDENTIFYING_PARTS,
     ROW_PARTS,
     IdentifierImporter,
@@ -19,9 +22,6 @@ from exports.imports.identifier_rows import (
     list_phones,
     phone_lacks_country,
 )
-from exports.imports.lease import Progress
-from exports.imports.reading.tables import Table
-from exports.imports.report import Report
 from exports.models import AuditEntry, Contact, ContactImport, PrivacyLink, PrivacyRequest, RequestKind
 from exports.models.import_fields import Risk
 from exports.privacy.requests import record_objections

@@ -13,27 +13,23 @@ from exports.contacts.write_log import NewerWrites, WriteTime, log_write
 from exports.files.list_conditions import find_listed
 from exports.files.temporary import open_temporary
 from exports.import_settings import Question
-from exports.imports.age import get_write_time, renew_age
-from exports.imports.date_orders import OPPOSITES, find_refutation
+from exports.imports.applying.pipeline import OptOutPipeline, Pipeline
+from exports.imports.checking.age import get_write_time, renew_age
+from exports.imports.checking.date_orders import OPPOSITES, find_refutation
+from exports.imports.checking.lost_rows import check_lost_rows
+from exports.imports.checking.missing_columns import check_missing_columns
 from exports.imports.earlier_mappings import MappingHistory
-from exports.imports.field_changes import changing_field, read_field
-from exports.imports.field_uses import group_field_uses, may_hold_opt_outs
-from exports.imports.importer import Importer
-from exports.imports.lost_rows import check_lost_rows
-from exports.imports.mapping import (
-    choose_new_roles,
-    find_guessed_columns,
-    get_parse_options,
-    make_label,
-    resolve_settings,
-)
+from exports.imports.mapping.field_uses import group_field_uses, may_hold_opt_outs
+from exports.imports.mapping.headers import make_label
+from exports.imports.mapping.new_fields import choose_new_roles
+from exports.imports.mapping.opt_out_labels import suggest_purposes
+from exports.imports.mapping.settings import find_guessed_columns, get_parse_options, resolve_settings
 from exports.imports.mapping_changes import check_mapping_changes
-from exports.imports.missing_columns import check_missing_columns
-from exports.imports.opt_out_labels import suggest_purposes
-from exports.imports.pipeline import OptOutPipeline, Pipeline
 from exports.imports.reading.tables import Table
-from exports.imports.report import Report
-from exports.imports.sync_files import has_only_opt_outs
+from exports.imports.reporting.report import Report
+from exports.imports.state.sync_files import has_only_opt_outs
+from exports.imports.targets.field_changes import changing_field, read_field
+from exports.imports.targets.importer import Importer
 from exports.models import ContactField, ImportMode
 from exports.models.import_fields import Risk
 
@@ -51,6 +47,9 @@ class ContactImporter(Importer):
     def apply(self, table: Table) -> Report:
         history = MappingHistory(self.record, table.header)
         report = Report(resolve_settings(history, table))
+        missing = check_missing_columns(history, report.settings)
+        if missing and not self.record.needs_review and not self.record.preview_digest:
+            raise ContactDataError(str(missing))
         self._add_fields(table, report)
         _save_rows(self, table, report, get_write_time(self.record))
         self._check_date_order(table, report)
@@ -59,9 +58,8 @@ class ContactImporter(Importer):
         report.settings = report.settings.replace(columns=without_field | report.settings.columns)
 
         report.risks = self._check_guesses(history, report) + report.risks
-        # `resolve_settings()` has refused an unattended import without these columns.
-        if risk := check_missing_columns(history, report.settings):
-            report.risks.append(risk)
+        if missing:
+            report.risks.append(missing)
         report.further_risks = check_mapping_changes(history, report.settings)
         if report.lost_rows and self._may_have_opt_outs(report):
             report.further_risks += check_lost_rows(self.record, report, "Any opt-outs in them would be lost.")

@@ -9,7 +9,7 @@ from exports.contacts.values import NO_RESULT, NOT_TEXT
 from exports.files.columns import escape_formula
 from exports.imports.reading.readers import ABSENT, DECIMAL_POINT, SEPARATOR
 from exports.imports.reading.tables import Table
-from exports.imports.report import Report
+from exports.imports.reporting.report import Report
 from exports.models import Contact
 
 MAX_LENGTH: Final = 8 * 1024 * 1024

@@ -9,7 +9,7 @@ from exports.contacts.normalization import normalize_email, normalize_id
 from exports.contacts.parsing import make_getter
 from exports.contacts.store import is_valid_id
 from exports.import_settings import ImportSettings
-from exports.imports.mapping import FALLBACK_TYPES, get_parse_options
+from exports.imports.mapping.settings import FALLBACK_TYPES, get_parse_options
 from exports.imports.reading.phone_columns import SplitPhone, find_code_columns, find_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table

@@ -15,7 +15,7 @@ from exports.choices import DateOrder
 from exports.contacts.matching.identifiers import Hasher
 from exports.import_settings import ImportSettings
 from exports.imports.reading.tables import Table
-from exports.imports.row_fingerprints import fingerprint_row
+from exports.imports.reporting.row_fingerprints import fingerprint_row
 from exports.models.import_fields import ColumnSummary, Effect, ProblemKind, Risk, RowProblem
 
 COUNTS: Final = ("added", "changed", "unchanged", "deleted", "invalid", "skipped", "unreadable")

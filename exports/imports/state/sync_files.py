@@ -3,7 +3,7 @@
 Each listed version of a file has a `SyncFile`. A run lists the folder, imports one pending file, and queues another run
 if more are pending. Exports wait for those runs.
 
-A file that fails, waits or is lost has an import that holds exports; see `exports.imports.holds`.
+A file that fails, waits or is lost has an import that holds exports; see `exports.imports.state.holds`.
 Lock the sync before you change its files.
 """
 
@@ -14,8 +14,8 @@ from typing import Final, NamedTuple
 
 from django.db.models import Q, QuerySet
 
-from exports.imports.file_times import FileTime, get_file_time, is_dated
-from exports.imports.report import Report
+from exports.imports.reporting.report import Report
+from exports.imports.state.file_times import FileTime, get_file_time, is_dated
 from exports.models import (
     ContactField,
     ContactImport,

@@ -24,9 +24,9 @@ from exports.contacts.spreadsheets import IdSpellings
 from exports.contacts.store import BATCH_SIZE
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, compose_entry
-from exports.imports.age import UNDO_WARNING
-from exports.imports.field_uses import FieldUse, describe_uses, list_field_uses
-from exports.imports.report import ColumnReport, Report
+from exports.imports.checking.age import UNDO_WARNING
+from exports.imports.mapping.field_uses import FieldUse, describe_uses, list_field_uses
+from exports.imports.reporting.report import ColumnReport, Report
 from exports.models import Contact, ContactField, PrivacyRequest, RequestKind
 from exports.models.import_fields import Effect, Risk
 from exports.sql import execute

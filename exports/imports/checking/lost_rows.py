@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from typing import Final
 
 from exports.contacts.matching.identifiers import get_hasher
-from exports.imports.history import find_completed
-from exports.imports.report import Report, format_lines
+from exports.imports.checking.history import find_completed
+from exports.imports.reporting.report import Report, format_lines
 from exports.models import ContactImport
 from exports.models.import_fields import Risk
 

@@ -18,9 +18,8 @@ from exports.contacts.phones import find_phones, keep_digits, list_national_numb
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
-from exports.imports.history import MAX_HISTORY, find_completed
-from exports.imports.importer import Importer
-from exports.imports.lost_rows import check_lost_rows
+from exports.imports.checking.history import MAX_HISTORY, find_completed
+from exports.imports.checking.lost_rows import check_lost_rows
 from exports.imports.reading.aliases import MAIN_HEADERS, count_known_headers, simplify
 from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.phone_columns import (
@@ -32,8 +31,9 @@ from exports.imports.reading.phone_columns import (
 )
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, count_digits, is_unnamed
-from exports.imports.report import Report
-from exports.imports.row_fingerprints import mask_times
+from exports.imports.reporting.report import Report
+from exports.imports.reporting.row_fingerprints import mask_times
+from exports.imports.targets.importer import Importer
 from exports.models import Contact, ContactImport, ImportStatus, ImportTarget
 from exports.models.import_fields import Risk
 from exports.privacy.subjects import Subject

@@ -6,10 +6,10 @@ from contextlib import AbstractContextManager
 from typing import IO, Final
 
 from exports.imports.feeds import recall_answers
-from exports.imports.lease import Progress
 from exports.imports.reading.questions import Memory
 from exports.imports.reading.tables import Table, open_table
-from exports.imports.report import Report
+from exports.imports.reporting.report import Report
+from exports.imports.state.lease import Progress
 from exports.models import ContactImport, ImportTarget
 from exports.sql import execute
 

@@ -19,7 +19,7 @@ from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, v
 from exports.contacts.locks import lock_fields, lock_links
 from exports.contacts.store import BATCH_SIZE
 from exports.import_settings import ImportSettings
-from exports.imports.field_uses import group_field_uses
+from exports.imports.mapping.field_uses import group_field_uses
 from exports.imports.reading.readers import MAX_SAMPLE_ROWS, Row, batched
 from exports.imports.reading.tables import Table
 from exports.models import (

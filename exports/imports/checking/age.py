@@ -8,8 +8,8 @@ from django.db.models import Max, Q, Value
 from django.db.models.functions import Coalesce, Greatest, Least
 
 from exports.contacts.write_log import WriteTime
-from exports.imports.report import Report
-from exports.imports.sync_files import describe_doubt, has_only_opt_outs
+from exports.imports.reporting.report import Report
+from exports.imports.state.sync_files import describe_doubt, has_only_opt_outs
 from exports.models import (
     Contact,
     ContactImport,

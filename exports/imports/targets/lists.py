@@ -20,17 +20,17 @@ from exports.contacts.normalization import normalize_id
 from exports.contacts.spreadsheets import IdSpellings
 from exports.files.list_conditions import count_on_list
 from exports.import_settings import ImportSettings
-from exports.imports.age import renew_age
-from exports.imports.identifier_rows import (
+from exports.imports.checking.age import renew_age
+from exports.imports.reading.tables import Table
+from exports.imports.reporting.report import Report
+from exports.imports.targets.identifier_rows import (
     IdentifierImporter,
     describe_invalid_phone,
     list_identifying_cells,
     list_phones,
     phone_lacks_country,
 )
-from exports.imports.importer import Importer
-from exports.imports.reading.tables import Table
-from exports.imports.report import Report
+from exports.imports.targets.importer import Importer
 from exports.models import (
     AuditEntry,
     AuthorizedFile,

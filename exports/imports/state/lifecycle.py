@@ -18,9 +18,9 @@ from exports.actor_names import ActorKind
 from exports.conf import get_settings
 from exports.errors import NoSpaceError
 from exports.import_settings import ImportSettings, Question
-from exports.imports import holds, sync_files
 from exports.imports.reading.questions import add_answer
-from exports.imports.uploads import store_upload
+from exports.imports.state import holds, sync_files
+from exports.imports.state.uploads import store_upload
 from exports.models import (
     AuditEntry,
     ContactImport,

@@ -17,7 +17,7 @@ from typing import Final
 
 from django.db.models import Q
 
-from exports.imports import sync_files
+from exports.imports.state import sync_files
 from exports.models import (
     ContactImport,
     FileState,

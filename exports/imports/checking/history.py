@@ -14,7 +14,7 @@ from django.db.models import Max, Q, QuerySet
 from django.db.models.functions import Now, TruncDate
 from django.utils import timezone
 
-from exports.imports.report import Report
+from exports.imports.reporting.report import Report
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus
 from exports.models.import_fields import Risk
 from exports.models.imports import ContactImportQuerySet, StallCause

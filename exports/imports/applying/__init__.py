@@ -1,0 +1,1 @@
+"""Saves the rows of a table as contacts."""

@@ -1,0 +1,1 @@
+"""The reasons for which an import waits for a user."""

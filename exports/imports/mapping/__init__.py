@@ -1,0 +1,1 @@
+"""Decides which column fills which field."""

@@ -1,0 +1,1 @@
+"""The status of an import, its stored file, and the holds that it causes."""

@@ -1,0 +1,1 @@
+"""The importer of each target: contacts, a field, a list or objections."""
