@@ -39,6 +39,7 @@ nav:
       - reference/exports.md
       - reference/schedules.md
       - reference/contacts.md
+      - reference/feeds.md
       - reference/reading-files.md
       - reference/lists.md
       - reference/partners.md

@@ -33,16 +33,29 @@ class Question(StrEnum):
     HIDDEN_ROWS = "hidden_rows"
     OTHER_SHEETS = "other_sheets"
     DATE_ORDER = "date_order"
+    OPT_OUT = "opt_out"
+    """It is about one column, and so its answers are in `ImportSettings.opt_out_answers`."""
+
+
+class OptOutAnswer(BaseModel):
+    """Which value of a column leaves people out, and for which purposes. None if it leaves nobody out."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    value: OptOutValue | None = None
+    purposes: list[Purpose] = []
 
 
 class ImportSettings(BaseModel):
     """The file format, column mapping and parsing conventions of an import.
 
-    A setting that is None is detected from the file or taken from an earlier import.
+    A setting that is None is detected from the file or taken from the import's feed.
     """
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
+    feed_name: str = ""
+    """The feed that a script or a user has named. An import starts it if it does not exist."""
     is_json_lines: bool = False
     is_query_result: bool = False
     """Whether the file is the result of a database query, so that it has no titles, footers or irregular rows."""
@@ -66,13 +79,17 @@ class ImportSettings(BaseModel):
     field_types: dict[str, FieldType] = {}
     """The type of each contact field that the import creates or converts, by field key."""
     opt_out_values: dict[str, OptOutValue] = {}
-    """The marks of the yes/no fields that the import creates, by field key. Only a user's mapping sets them."""
+    """The marks of the yes/no fields that the import creates or marks, by field key."""
+    opt_out_answers: dict[str, OptOutAnswer] = {}
+    """What the columns that may leave people out mean, by header."""
     purposes: list[Purpose] = []
-    """What the objections in this file cover. Empty means all. No later file inherits it."""
+    """What the objections in this file cover, unless their row says. Empty means all. No later file inherits it."""
     currency: str = ""
     """The currency of the field that the import converts. If empty, it is detected from the values."""
     field_role: FieldRole | Literal[""] | None = None
     """The new role of the field that this import exists to change. Empty removes the role, and None keeps it."""
+    field_is_someone_elses: bool | None = None
+    """Whose the field is, if this import exists to change that."""
     deletes_field: bool = False
     """Whether this import exists only to delete a contact field.
 
@@ -84,12 +101,17 @@ class ImportSettings(BaseModel):
     allows_deletions: bool = False
     """Whether a full import may delete any number of contacts without confirmation."""
     needs_mode: bool = False
-    """Whether an upload's mode is to be taken from the upload that it repeats, or else chosen with its mapping."""
+    """Whether an upload's mode is to be that of its feed's last upload, or else chosen with its mapping."""
 
     date_order: DateOrder | None = None
     default_country: str | None = None
     decimal_separator: str | None = None
     tag_separator: str | None = None
+
+    @property
+    def changes_only_keys(self) -> bool:
+        """Whether this is a change to a field that changes how contacts are recognized, but no value."""
+        return self.field_role is not None or self.field_is_someone_elses is not None
 
     @property
     def known_columns(self) -> set[str]:

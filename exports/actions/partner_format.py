@@ -67,6 +67,7 @@ class ScheduleTerms(ContractPart):
     waits: bool = False
     column_values: dict[str, Annotated[str, Field(pattern=COLUMN_VALUE)]] = {}
     conditions: Conditions = ()
+    is_stop_file: bool | None = None
     one_row_per: OneRowPer | None = None
 
     @field_validator("cron")
@@ -98,14 +99,17 @@ class ScheduleTerms(ContractPart):
             waits=schedule.waits,
             column_values=schedule.column_values,
             conditions=conditions,
+            is_stop_file=schedule.selection.is_stop_file if schedule.selection else None,
             one_row_per=one_row_per,
         )
 
     def build(self, tenant_id: UUID) -> Schedule:
         """Return an unsaved schedule, with an unsaved selection."""
-        values = self.model_dump(exclude={"cron", "conditions", "one_row_per"})
+        values = self.model_dump(exclude={"cron", "conditions", "is_stop_file", "one_row_per"})
         if self.conditions or self.one_row_per:
-            values["selection"] = build_selection(tenant_id, uuid4(), self.conditions, None, self.one_row_per).selection
+            values["selection"], _ = build_selection(
+                tenant_id, uuid4(), self.conditions, None, self.one_row_per, is_stop_file=self.is_stop_file
+            )
         return build_schedule(cron_line=self.cron, **values)
 
 

@@ -18,9 +18,11 @@ from exports.admin.base.access import get_tenant_choice, may, per_request, selec
 from exports.admin.base.formats import format_count
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.contacts.imports import list_import_problems
+from exports.admin.contacts.unanswered import list_unanswered
 from exports.admin.exports.attention_rows import list_export_rows
 from exports.admin.partners.declined import list_declined_versions
 from exports.admin.partners.purposes import list_missing_purposes
+from exports.admin.partners.stop_files import list_possible_stop_files
 from exports.admin.privacy.decisions import list_waiting_requests
 from exports.admin.privacy.notices import list_missing_addresses
 from exports.admin.schedules.notices import list_rejected_schedules
@@ -158,11 +160,13 @@ PROVIDERS: Final[list[Provider]] = [
     _list_connection_problems,
     list_declined_versions,
     list_missing_purposes,
+    list_possible_stop_files,
     _list_expiring_keys,
     list_expiring_tokens,
     list_waiting_requests,
     list_missing_addresses,
     list_import_problems,
+    list_unanswered,
 ]
 """The functions that build the "Needs attention" list.
 

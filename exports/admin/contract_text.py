@@ -21,7 +21,7 @@ from exports.contacts.conditions import (
 )
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID
-from exports.contacts.matching.rules import MIN_SHARING_NAMES
+from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.contracts.base import ShownAs
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.contract import Contract, get_term
@@ -32,7 +32,7 @@ from exports.contracts.selection import Alignment, Column, LetterCase, Selection
 from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.explainer import Explanation
-from exports.files.opt_outs import list_opt_out_conditions
+from exports.files.opt_outs import list_opt_out_conditions, makes_stop_file
 from exports.files.source import ContactQuery
 from exports.models import Contact
 from exports.support.dates import format_day
@@ -54,6 +54,7 @@ _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
     ControlContent.CHECKSUM: "SHA-256 checksum",
     ControlContent.SUMMARY: "Name, size and checksum",
 }
+STOP_FILE: Final = "A stop file: no opt-out field applies"
 _STEP_REASONS: Final = {
     StepKind.LISTED_IDS: "The export lists other contacts by ID.",
     StepKind.PRIVACY_REQUESTS: "A privacy request leaves the contact out.",
@@ -94,9 +95,17 @@ def describe_condition(entry: FilterEntry, fields: Fields) -> str:
     return " or ".join(_describe_comparison(condition, fields) for condition in walk([entry]))
 
 
-def describe_who(contract: SelectionTerms, fields: Fields) -> list[str]:
-    """Return a line for each of a contract's conditions, and then for each opt-out field that it applies."""
+def describe_filters(contract: SelectionTerms, fields: Fields) -> list[str]:
+    """Return a line for each of a contract's conditions, and a last one if they make a stop file."""
     lines = [describe_condition(entry, fields) for entry in contract.filters]
+    if makes_stop_file(contract.filters, fields, is_stop_file=contract.is_stop_file):
+        lines.append(STOP_FILE)
+    return lines
+
+
+def describe_who(contract: SelectionTerms, fields: Fields) -> list[str]:
+    """Return the lines of `describe_filters()`, and then one for each opt-out field that the contract applies."""
+    lines = describe_filters(contract, fields)
     for condition in list_opt_out_conditions(contract, fields):
         lines.append(f"{describe_condition(condition, fields)} (opt-out field)")
     return lines
@@ -180,6 +189,8 @@ def describe_explanation(explanation: Explanation, contact: Contact, fields: Fie
 
     if step.kind is StepKind.OPT_OUT_FIELD:
         return " ".join(["An opt-out field covers the contract's purposes.", *values])
+    if step.kind is StepKind.INVALID_VALUES:
+        return " ".join(["The partner gets an opt-out field, and could not obey this value.", *values])
     source = "contract" if step.kind is StepKind.CONTRACT_CONDITION else "export"
     condition = describe_condition(step.entry, fields)
     return " ".join([f"The {source} requires “{condition}”.", *values])
@@ -232,6 +243,7 @@ def _describe_width(column: Column) -> Iterator[str]:
 _EMPTY_TERMS: Final = {
     "filters": "None: all contacts are sent",
     "purposes": "None: every objection applies, but no opt-out field",
+    "is_stop_file": "Not answered",
     "order": "By ID",
 }
 

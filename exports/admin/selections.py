@@ -17,23 +17,25 @@ from exports.actions.create_export import MAX_NAME_LENGTH
 from exports.admin.base.access import may, tenant_scope
 from exports.admin.base.formats import counted
 from exports.admin.base.forms import ActionForm, DestinationField, conditional, radio_choice
+from exports.admin.base.purposes import NEEDS_ANSWER, StopFileField
 from exports.admin.base.views import FormPage
 from exports.admin.conditions import AudienceConditionFormSet, make_rule_inputs, read_rule
-from exports.admin.contract_text import describe_condition, describe_rule, describe_who
-from exports.contacts.conditions import OneRowPer
+from exports.admin.contract_text import STOP_FILE, describe_condition, describe_rule, describe_who
+from exports.contacts.conditions import OneRowPer, read_stored
 from exports.contacts.fields import get_fields
 from exports.contracts import name_patterns
 from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.listed_ids import check_id_count, read_pasted_ids
+from exports.files.opt_outs import makes_stop_file, selects_opt_outs
 from exports.files.selections import build_selection, check_selection, get_conditions, get_rule, list_valid_conditions
 from exports.models import Contact, Destination, Schedule, Selection
 from exports.queries.exports import as_uuid
 
 MAX_SHOWN_IDS: Final = 50
 
-_SELECTION_INPUTS: Final = ("destination", "external_ids", "merge_by", "prefer", NON_FIELD_ERRORS)
+_SELECTION_INPUTS: Final = ("destination", "is_stop_file", "external_ids", "merge_by", "prefer", NON_FIELD_ERRORS)
 
 
 class Audience(TextChoices):
@@ -59,6 +61,10 @@ def describe_selection(selection: Selection) -> list[str]:
         lines = [describe_condition(condition, fields) for condition in get_conditions(selection)]
     except SelectionError as error:
         lines = [str(error)]
+    if makes_stop_file(list_valid_conditions(selection), fields, is_stop_file=selection.is_stop_file):
+        lines.append(STOP_FILE)
+    elif selection.is_stop_file is False:
+        lines.append("Not a stop file")
     if rule := get_rule(selection):
         lines.append(f"One row per {describe_rule(rule, fields)}")
     if selection.numbers is not None:
@@ -110,6 +116,7 @@ class SelectionForm(ActionForm):
 
     name = forms.CharField(label="Name", required=False, max_length=MAX_NAME_LENGTH)
     audience = conditional(radio_choice("Send to", Audience.choices))
+    is_stop_file = StopFileField()
     external_ids = forms.CharField(
         label="Contact IDs",
         required=False,
@@ -150,11 +157,11 @@ class SelectionForm(ActionForm):
 
         if not (self.contract and self.contract.one_row_per):
             self.fields.update(make_rule_inputs(self.contact_fields, previous.one_row_per if previous else None))
+        self._initial_rows = self.initial.get("conditions", previous.conditions if previous else [])
         self.conditions = AudienceConditionFormSet(
-            kwargs.get("data"),
-            contact_fields=self.contact_fields,
-            rows=self.initial.get("conditions", previous.conditions if previous else ()),
+            kwargs.get("data"), contact_fields=self.contact_fields, rows=self._initial_rows
         )
+        self.fields["is_stop_file"].initial = previous.is_stop_file if previous else None
         # A schedule keeps its values. An export that repeats another is a new one.
         if self.is_bound and previous is not None and Schedule.objects.filter(selection=previous).exists():
             self.conditions.accept_stored(list_valid_conditions(previous))
@@ -193,6 +200,14 @@ class SelectionForm(ActionForm):
         if self.contract.one_row_per:
             lines.append(f"One row per {describe_rule(self.contract.one_row_per, self.contact_fields)}")
         return lines
+
+    @property
+    def asks_about_stop_file(self) -> bool:
+        contract = self.contract
+        if contract and makes_stop_file(contract.filters, self.contact_fields, is_stop_file=contract.is_stop_file):
+            return False  # So is each part of it.
+        rows = self.conditions.rows if self.is_bound else self._initial_rows
+        return selects_opt_outs(read_stored(rows), self.contact_fields)
 
     @property
     def has_fixed_audience(self) -> bool:
@@ -242,6 +257,10 @@ class SelectionForm(ActionForm):
         if problem := self._find_audience_problem(is_narrowed=is_narrowed):
             self.add_error("audience", problem)
 
+        is_stop_file = self.cleaned_data["is_stop_file"] if self.asks_about_stop_file else None
+        if self.asks_about_stop_file and is_stop_file is None:
+            self.add_error("is_stop_file", NEEDS_ANSWER)
+
         rule = None
         if entered_rule := read_rule(self):
             rule = OneRowPer.model_validate(entered_rule)
@@ -250,7 +269,7 @@ class SelectionForm(ActionForm):
 
         request_id = self.cleaned_data.get("request_id") or uuid.uuid4()
         self.selection, unknown_ids = build_selection(
-            self.partner.tenant_id, request_id, self.conditions.items, external_ids, rule
+            self.partner.tenant_id, request_id, self.conditions.items, external_ids, rule, is_stop_file=is_stop_file
         )
         if self.may_view_contacts:
             self.unknown_ids = unknown_ids

@@ -79,7 +79,7 @@ def _choose_download_badge(history: History) -> Badge:
     match list(file.downloads.all()):
         case [] if file.ended_by or history.job.destination.archived_at:
             return NEVER_DOWNLOADED
-        case [] if history.is_objected_to:
+        case [] if history.is_objected_to or history.has_new_opt_outs:
             return OBJECTED_TO
         case []:
             return READY

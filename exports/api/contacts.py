@@ -15,13 +15,14 @@ from exports.api.clients import ClientViewSet
 from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
 from exports.choices import DateOrder, FieldType
-from exports.contacts.changes import Outcome
+from exports.contacts.changes import Change, Outcome
 from exports.contacts.currencies import suggest_currency
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.locks import is_lock_timeout
 from exports.contacts.normalization import ParseOptions, is_ambiguous_number, normalize_country, normalize_id
+from exports.contacts.opt_outs import save_client_write
 from exports.contacts.spreadsheets import unwrap
-from exports.contacts.store import MAX_ID_LENGTH, changing_contacts, delete_contacts, is_valid_id, save_contacts
+from exports.contacts.store import MAX_ID_LENGTH, changing_contacts, delete_contacts, is_valid_id
 from exports.contacts.tags import TAG_SEPARATORS
 from exports.contacts.values import UNREADABLE, read_array, to_text
 from exports.contacts.write_log import Coverage, WriteTime, log_deletion, log_write
@@ -269,7 +270,7 @@ class ContactViewSet(ClientViewSet):
         options = replace(defaults, **chosen)
 
         try:
-            (saved,) = save_contacts(self.tenant.id, {normalize_id(external_id): values}, options)
+            saved = save_client_write(self.tenant.id, self.actor, Change(normalize_id(external_id), values), options)
         except ContactDataError as error:
             raise exceptions.ValidationError({"values": [str(error)]}) from error
         if saved.number is None:

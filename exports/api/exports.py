@@ -40,6 +40,8 @@ from exports.api.serializers import (
 from exports.api.strict import PageQuery, StrictSerializer
 from exports.contacts.fields import get_fields
 from exports.errors import SelectionError
+from exports.files.conditions import Fields
+from exports.files.opt_outs import NO_STOP_FILE, selects_opt_outs
 from exports.files.selections import build_selection
 from exports.files.typed_values import check_joined_values
 from exports.models import CancellationRequest, ClientScope, Destination, ExportAttemptEvent, ExportJob
@@ -161,12 +163,13 @@ class ExportViewSet(ClientViewSet):
                 requested.get("conditions", ()),
                 requested.get("external_ids"),
                 requested.get("one_row_per"),
+                is_stop_file=requested.get("is_stop_file"),
             )
             if ClientScope.READ_CONTACTS in self.client.scopes:
                 report["unknown_ids"] = unknown_ids
         try:
             if requested and not ExportJob.objects.filter(id=job_id).exists():  # a retry returns its export
-                check_joined_values(requested.get("conditions", ()), get_fields(destination.tenant_id))
+                _check_new_selection(requested, get_fields(destination.tenant_id))
             options = {name: body[name] for name in ("not_before", "name", "column_values") if name in body}
             result = creation.create_export(destination, self.actor, job_id, selection=selection, **options)
         except creation.CreationRefusedError as error:
@@ -356,3 +359,10 @@ def respond_not_replaced(result: ReplacementFailure) -> Response:
             return respond_busy(id=str(job_id))
         case _:
             assert_never(result)
+
+
+def _check_new_selection(requested: dict[str, Any], fields: Fields) -> None:
+    conditions = requested.get("conditions", ())
+    check_joined_values(conditions, fields)
+    if requested.get("is_stop_file") and not selects_opt_outs(conditions, fields):
+        raise SelectionError(NO_STOP_FILE)

@@ -1,4 +1,4 @@
-"""The event feed endpoint. An API client uses it to catch up on events that it missed while it was down."""
+"""The endpoint for events. An API client uses it to catch up on events that it missed while it was down."""
 
 from typing import ClassVar
 
@@ -16,7 +16,7 @@ PAGE_SIZE = 100
 
 
 class FeedViewSet(ClientViewSet):
-    """The API endpoint for the event feed. It lists events from the client's tenants, oldest first."""
+    """Lists the events of the client's tenants, oldest first."""
 
     required_scopes: ClassVar = {"read": ClientScope.VIEW}
     queries: ClassVar = {"read": FeedQuery}

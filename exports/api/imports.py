@@ -11,6 +11,7 @@ from django.db import IntegrityError
 from django.db.models import QuerySet
 from django.utils.http import parse_header_parameters
 from drf_spectacular.utils import OpenApiParameter, extend_schema, extend_schema_view
+from pydantic import TypeAdapter
 from rest_framework import exceptions, serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -24,16 +25,17 @@ from exports.api.pagination import Pagination
 from exports.api.strict import PageQuery, StrictSerializer
 from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
-from exports.import_settings import DELIMITERS, ImportSettings, Question, UnknownColumns
+from exports.import_settings import AUTOMATIC, DELIMITERS, ImportSettings, Question, UnknownColumns
 from exports.imports.background import describe_wait
 from exports.imports.checking.history import parse_as_of
+from exports.imports.feeds.names import read_feed_name
 from exports.imports.reading.encodings import ENCODINGS, find_encoding
-from exports.imports.reading.questions import ANSWERS, KEEP
+from exports.imports.reading.questions import ANSWERS, KEEP, QUESTION_CODES, add_answer
 from exports.imports.reporting.report import COUNTS
-from exports.imports.state.lifecycle import answer_question, cancel_import, confirm_import, submit_import
+from exports.imports.state.lifecycle import answer_questions, cancel_import, confirm_import, submit_import
 from exports.imports.state.uploads import CHUNK_BYTES
 from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
-from exports.models.import_fields import Risk
+from exports.models.import_fields import Risk, RiskKind
 from exports.purposes import PURPOSE_NAMES, parse_purposes
 from exports.queries.exports import as_uuid
 
@@ -49,6 +51,7 @@ DETECTED_TYPES: Final = (
 MEDIA_TYPES: Final = (*DETECTED_TYPES, *JSON_LINES_TYPES)
 CONTENT_CODINGS: Final = ("identity", "gzip", "x-gzip")
 LAYOUT_OPTIONS: Final = ("sheet", "encoding", "delimiter", "header_line", "decimal_separator")
+_ANSWERS: Final = TypeAdapter(dict[str, str])
 
 
 def _find_encoding(name: str) -> str:
@@ -62,6 +65,9 @@ class FileQuery(CountryQuery):
     """The query parameters that describe an imported file. What is omitted is inferred from the file."""
 
     id = serializers.UUIDField(required=False, help_text="Becomes the import's ID, and makes the request idempotent.")
+    feed = serializers.CharField(
+        required=False, help_text="The name of the file's feed, which it may start. By default, its columns tell."
+    )
     columns = serializers.CharField(
         required=False, help_text='A JSON object of field keys by header. The key "" ignores a column.'
     )
@@ -95,18 +101,28 @@ class FileQuery(CountryQuery):
     def validate_encoding(self, name: str) -> str:
         return _find_encoding(name)
 
-    def validate_answers(self, text: str) -> dict[Question, str]:
+    def validate_feed(self, text: str) -> str:
         try:
-            answers = ImportSettings(answers=json.loads(text)).answers
-        except ValueError, RecursionError:
-            message = f"Expected a JSON object of answers to these questions: {', '.join(Question)}."
+            return read_feed_name(text)
+        except ValueError as error:
+            raise serializers.ValidationError(str(error)) from None
+
+    def validate_answers(self, text: str) -> ImportSettings:
+        """Return settings that have only these answers."""
+        try:
+            answers = _ANSWERS.validate_json(text)
+        except ValueError:
+            message = f"Expected a JSON object of answers to these questions: {', '.join(QUESTION_CODES)}."
             raise serializers.ValidationError(message) from None
-        for question, answer in answers.items():
-            # An order of day and month has a parameter of its own.
-            possible = [KEEP] if question is Question.DATE_ORDER else list(ANSWERS[question])
-            if answer not in possible:
-                raise serializers.ValidationError(f"The answers to {question} are: {', '.join(possible)}.")
-        return answers
+        if answers.get(Question.DATE_ORDER, KEEP) != KEEP:  # An order of day and month has a parameter of its own.
+            raise serializers.ValidationError(f"The answers to {Question.DATE_ORDER} are: {KEEP}.")
+        settings = AUTOMATIC
+        try:
+            for code, answer in answers.items():
+                settings = add_answer(settings, code, answer)
+        except ContactDataError as error:
+            raise serializers.ValidationError(str(error)) from None
+        return settings
 
     def validate_columns(self, text: str) -> dict[str, str]:
         try:
@@ -121,7 +137,7 @@ class FileQuery(CountryQuery):
 class ImportQuery(FileQuery, ParseQuery):
     """The query parameters of a contact import.
 
-    If a format or parsing option is omitted, its value is inferred from the file or copied from an earlier import.
+    If a format or parsing option is omitted, its value is inferred from the file or taken from its feed.
     """
 
     mode = serializers.ChoiceField(ImportMode.values, default="merge", help_text="`full` deletes missing contacts.")
@@ -134,7 +150,8 @@ class ObjectionFileQuery(FileQuery):
 
     purposes = serializers.CharField(
         required=False,
-        help_text=f"What the objections cover, separated by commas: {', '.join(PURPOSE_NAMES)}. By default, all.",
+        help_text=f"What the objections cover, separated by commas: {', '.join(PURPOSE_NAMES)}. By default, all. "
+        "A row's value in a column `purposes` comes first.",
     )
 
     def validate_purposes(self, text: str) -> list[str]:
@@ -153,18 +170,32 @@ class ImportConfirmation(StrictSerializer):
 class ImportAnswer(StrictSerializer):
     """An answer to the question of a waiting import."""
 
-    question = serializers.ChoiceField([question.value for question in Question], help_text="The question's `code`.")
-    answer = serializers.CharField(help_text="One of its `answers`, or any encoding for the question `encoding`.")
+    question = serializers.CharField(trim_whitespace=False, help_text="The question's `code`.")
+    answer = serializers.CharField(
+        help_text="One of its `answers`, any encoding for `encoding`, or other purposes for an `opt_out`."
+    )
+
+    def validate_question(self, code: str) -> str:
+        if code.partition(":")[0] not in list(Question):
+            raise serializers.ValidationError(f"The questions are: {', '.join(QUESTION_CODES)}.")
+        return code
 
 
 class ImportQuestionSerializer(serializers.Serializer[Any]):
     """What an import must know to read its file. The import's `detail` explains it."""
 
-    code = serializers.CharField(source="question", help_text=f"One of {', '.join(Question)}.")
+    code = serializers.CharField(help_text=f"One of {', '.join(QUESTION_CODES)}.")
     answers = serializers.SerializerMethodField(help_text="The meaning of each likely answer, by that answer.")
 
     def get_answers(self, asked: Risk) -> dict[str, str]:
         return {answer: ANSWERS[Question(asked.question)][answer] for answer in asked.choices}
+
+
+class ImportRiskSerializer(serializers.Serializer[Any]):
+    """A reason for which an import waits, or which was accepted for it."""
+
+    kind = serializers.CharField(help_text=f"One of {', '.join(RiskKind)}.")
+    summary = serializers.CharField()
 
 
 class ImportProblemSerializer(serializers.Serializer[Any]):
@@ -194,6 +225,9 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
     tenant = serializers.SlugField(source="tenant.slug")
     target = serializers.CharField(help_text=f"One of {', '.join(ImportTarget.values)}.")
     list = serializers.UUIDField(source="target_list_id", allow_null=True)
+    feed = serializers.CharField(
+        source="feed.name", allow_null=True, help_text="Null until the file is read, and while it would start a feed."
+    )
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
     detail = serializers.SerializerMethodField(
         help_text="Why the import is queued, is waiting or has ended early, or a warning about its sync."
@@ -203,6 +237,8 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
     )
     kept_newer = serializers.IntegerField(help_text="Contacts for which newer data takes precedence over this import.")
     late_opt_outs = serializers.IntegerField(help_text="Contacts whose opt-out in this import replaces a newer value.")
+    kept_opt_outs = serializers.IntegerField(help_text="Contacts that keep an opt-out which this file cannot end.")
+    risks = ImportRiskSerializer(many=True)
     columns = ImportColumnSerializer(many=True)
     problems = ImportProblemSerializer(many=True, help_text="The first 100 rows of each kind.")
     notes = serializers.ListField(child=serializers.CharField(), help_text="How the whole file was read.")
@@ -216,6 +252,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             "source",
             "target",
             "list",
+            "feed",
             "mode",
             "status",
             "detail",
@@ -225,6 +262,8 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             *COUNTS,
             "kept_newer",
             "late_opt_outs",
+            "kept_opt_outs",
+            "risks",
             "columns",
             "problems",
             "notes",
@@ -269,7 +308,9 @@ class FileViewSet(ClientViewSet):
     pagination_class = Pagination
 
     def list_imports(self, imports: QuerySet[ContactImport]) -> Response:
-        page = self.paginate(imports.select_related("tenant").defer("sample"), "-created_at", "-id")
+        page = self.paginate(
+            imports.select_related("tenant", "feed").defer("sample", "feed__accepted_risks"), "-created_at", "-id"
+        )
         return self.get_paginated_response(ImportSerializer(page, many=True).data)
 
     def submit(self, **values: Any) -> Response:
@@ -318,7 +359,8 @@ class FileViewSet(ClientViewSet):
         options = {name: value for name, value in self.query.items() if name in ImportSettings.model_fields}
         if "charset" in parameters and media_type == "text/csv" and "encoding" not in options:
             options["encoding"] = _find_encoding(parameters["charset"])
-        return ImportSettings(is_json_lines=is_json_lines, **options)
+        answered: ImportSettings = options.pop("answers", AUTOMATIC)
+        return answered.replace(is_json_lines=is_json_lines, feed_name=self.query.get("feed", ""), **options)
 
     def _receive(self, file: IO[bytes]) -> str:
         """Copy the request body to `file` and return its SHA-256."""
@@ -384,12 +426,12 @@ class ImportViewSet(FileViewSet):
     def answer(self, _request: Request, import_id: str) -> Response:
         """Answer the question of an import that was created through the API, and queue the import again.
 
-        The answer also applies to this client's later files with the same columns.
+        The answer also applies to the later files of its feed.
         """
         record = self._find(import_id, source=ImportSource.API)
         body = self.read_body(ImportAnswer)
         try:
-            is_answered = answer_question(record, Question(body["question"]), body["answer"], self.actor)
+            is_answered = answer_questions(record, {body["question"]: body["answer"]}, self.actor)
         except ContactDataError as error:
             raise exceptions.ValidationError({"answer": [str(error)]}) from None
         if not is_answered:

@@ -29,11 +29,12 @@ from exports.api.privacy_serializers import (
     SubjectBody,
 )
 from exports.api.strict import PageQuery, TenantQuery
+from exports.contacts.fields import get_fields
 from exports.models import AuditEntry, ClientScope, PrivacyRequest
 from exports.models.audit import format_contact_numbers
 from exports.privacy.disclosures import find_confirmed_disclosures, find_disclosures
 from exports.privacy.erasure import find_pending_removals
-from exports.privacy.personal_data import collect_personal_data
+from exports.privacy.personal_data import collect_personal_data, describe_download
 from exports.privacy.requests import (
     ConfirmationRequiredError,
     DecidedError,
@@ -141,8 +142,14 @@ class PrivacyRequestViewSet(ClientViewSet):
         tenant = self.tenant
         body = self.read_body(PersonalDataBody)
         numbers = body.pop("contacts", None)
-        data = collect_personal_data(tenant.id, Subject(**body), numbers)
-        detail = format_contact_numbers([held.contact.id for held in data.contacts])
+        omitted_keys = body.pop("omitted_fields", [])
+        is_same_person = body.pop("always_same_person", False)
+        if unknown := sorted(set(omitted_keys) - get_fields(tenant.id).keys()):
+            raise exceptions.ValidationError({"omitted_fields": [f"Unknown fields: {', '.join(unknown)}."]})
+        data = collect_personal_data(
+            tenant.id, Subject(**body), numbers, omitted_keys=omitted_keys, is_same_person=is_same_person
+        )
+        detail = describe_download(data, is_same_person=is_same_person)
         AuditEntry.objects.record(self.actor, "Downloaded personal data", tenant, detail=detail, tenant_id=tenant.id)
         return Response(PersonalDataSerializer(data).data)
 
@@ -156,7 +163,8 @@ class PrivacyRequestViewSet(ClientViewSet):
         returns the privacy request that was already recorded.
 
         Without `contacts`, an erasure erases only a contact with the ID, or with the email address as its own. Any
-        other match is left out, and the status is `NeedsAttention` until someone decides.
+        other match is left out, and the status is `NeedsAttention` until someone decides. Several matches give 409, and
+        are left out until the request is repeated with `contacts`.
         """
         body = self.read_body(PrivacyRequestBody)
         subject = Subject(**{part: body.pop(part) for part in Subject._fields if part in body})

@@ -7,10 +7,10 @@ from rest_framework import serializers
 
 from exports.api.strict import RequestIdField, StrictSerializer
 from exports.choices import IdentifierKind, LinkState, MatchKind
-from exports.contacts.matching.rules import MATCHING
+from exports.contacts.matching.records import MATCHING
 from exports.models import PrivacyRequest, RequestKind
 from exports.models.privacy import validate_receipt
-from exports.privacy.subjects import MAX_MATCHES
+from exports.privacy.subjects import MAX_MATCHES, Match
 from exports.purposes import ALL_PURPOSES, NARROW_ERASURE, PURPOSE_NAMES, is_narrow, read_purposes
 
 
@@ -101,6 +101,10 @@ class MatchSerializer(serializers.Serializer[Any]):
         allow_null=True, help_text=f"Why the contact is listed, if that is recorded: {', '.join(MatchKind)}."
     )
     has_address = serializers.BooleanField(help_text="The contact has the given address now.")
+    found_in = serializers.SerializerMethodField(help_text="The fields that have the person's email address or number.")
+
+    def get_found_in(self, match: Match) -> list[str]:
+        return [field.key for field in match.found_in]
 
 
 class SimilarContactSerializer(serializers.Serializer[Any]):

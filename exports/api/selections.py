@@ -101,6 +101,11 @@ class SelectionBody(StrictSerializer):
 
     conditions = serializers.ListField(child=EntryField(), required=False, max_length=MAX_CONDITIONS)
     one_row_per = OneRowPerSerializer(required=False)
+    is_stop_file = serializers.BooleanField(
+        required=False,
+        help_text="For conditions that select opt-outs. True if the file lists people whom the partner must not "
+        "contact: no opt-out field then leaves anyone out. Otherwise the other opt-out fields apply.",
+    )
     external_ids = LongListField(
         child=serializers.CharField(),
         required=False,
@@ -119,7 +124,7 @@ class SelectionBody(StrictSerializer):
 
         Such a selection would export every contact. A client that sends a selection wants only some contacts.
         """
-        if not any(attrs.values()):
+        if not any(value for name, value in attrs.items() if name != "is_stop_file"):
             raise serializers.ValidationError(
                 "Give `conditions`, `external_ids` or `one_row_per`, or omit `selection`."
             )

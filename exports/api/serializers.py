@@ -419,7 +419,7 @@ class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequ
 
 
 class FeedQuery(StrictSerializer):
-    """The query parameters that specify where to start reading the event feed."""
+    """The query parameters that specify where to start reading events."""
 
     # A string, like the `id` that a client passes back.
     after = serializers.RegexField(
@@ -448,7 +448,7 @@ class FeedDataSerializer(serializers.Serializer[Any]):
 
 
 class FeedEventSerializer(serializers.Serializer[Any]):
-    """An event, in the format used by both the feed and webhooks."""
+    """An event, in the format that webhooks use too."""
 
     id = serializers.CharField(help_text="Equals the `webhook-id` header. Use it to detect duplicates.")
     # With an enum, a generated client would reject the whole page once a type is added.
@@ -458,7 +458,7 @@ class FeedEventSerializer(serializers.Serializer[Any]):
 
 
 class FeedSerializer(serializers.Serializer[Any]):
-    """A page of the event feed: up to 100 events, oldest first."""
+    """A page of up to 100 events, oldest first."""
 
     results = FeedEventSerializer(many=True)
 

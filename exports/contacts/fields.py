@@ -9,10 +9,12 @@ from uuid import UUID
 from django.db import transaction
 from psycopg import sql
 
-from exports.choices import FieldRole, FieldType
+from exports.choices import FieldRole, FieldType, OptOutValue
 from exports.contacts.locks import lock_fields
 from exports.contacts.naming import find_same_name
-from exports.contacts.normalization import normalize_boolean
+from exports.contacts.normalization import normalize_boolean, normalize_consent
+from exports.contacts.ownership import names_someone_else
+from exports.contacts.reports import find_reports, forget_reports
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.errors import ExportError
 from exports.models import ContactField
@@ -105,7 +107,13 @@ def add_field(
         _check_label(label, fields.values())
         position = max(field.position for field in fields.values()) + 1
         return ContactField.objects.create(
-            tenant_id=tenant_id, key=key, label=label, type=field_type, role=role or "", position=position
+            tenant_id=tenant_id,
+            key=key,
+            label=label,
+            type=field_type,
+            role=role or "",
+            position=position,
+            is_someone_elses=not role and names_someone_else(label, field_type),
         )
 
 
@@ -131,7 +139,7 @@ def _check_label(label: str, others: Iterable[ContactField]) -> None:
 
 
 def mark_opt_out(field: ContactField, value: str, purposes: Iterable[str]) -> None:
-    """Save which `OptOutValue` of a field is an opt-out, and what it covers. An empty `value` removes the mark.
+    """Save which `OptOutValue` of a field is an opt-out, and what it covers. An empty `value` says that none is.
 
     Raises:
         ContactDataError: It is not a yes/no field, or no longer.
@@ -140,15 +148,26 @@ def mark_opt_out(field: ContactField, value: str, purposes: Iterable[str]) -> No
     with transaction.atomic():
         lock_fields(field.tenant_id)
         boolean = ContactField.objects.filter(id=field.id, type=FieldType.BOOLEAN)
-        if not boolean.update(opt_out_value=value, opt_out_purposes=covered):
+        if boolean.exclude(opt_out_value__in=("", value)).exists():  # Nothing would keep these reports up to date.
+            forget_reports(field.tenant_id, find_reports(field.tenant_id).filter(field=field))
+        if not boolean.update(opt_out_value=value, opt_out_purposes=covered, holds_no_opt_out=not value):
             raise ContactDataError(ONLY_BOOLEAN_OPT_OUTS)
     field.opt_out_value = value
     field.opt_out_purposes = covered
+    field.holds_no_opt_out = not value
 
 
 def is_opt_out(field: ContactField, text: str) -> bool:
     """Return whether `text`, in any notation, is the value with which a field is marked."""
-    return bool(field.opt_out_value) and normalize_boolean(text) == field.opt_out_value
+    normalize = normalize_consent if field.opt_out_value == OptOutValue.NO else normalize_boolean
+    return bool(field.opt_out_value) and normalize(text) == field.opt_out_value
+
+
+def leaves_out(field: ContactField, original: str | None, normalized: str | None) -> bool:
+    """Return whether a marked field's value leaves its contact out. So do an invalid value and an empty consent."""
+    if field.opt_out_value == OptOutValue.NO:
+        return normalized != OptOutValue.YES
+    return original is not None and normalized != OptOutValue.NO
 
 
 def original_sql(field: ContactField) -> sql.Composable:

@@ -23,7 +23,7 @@ from exports.contacts.batches import format_numbers
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, share_store, wait_for_lock
 from exports.contacts.matching.identifiers import Identifiers
 from exports.contacts.matching.near import counterpart
-from exports.contacts.matching.rules import MIN_SHARING_NAMES, NO_FLAT
+from exports.contacts.matching.records import MIN_SHARING_NAMES, NO_FLAT
 from exports.models import Closeness, IdentifierList, ListMatch
 from exports.sql import execute
 

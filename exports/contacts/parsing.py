@@ -6,10 +6,10 @@ from functools import lru_cache, partial
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
-from exports.choices import FieldType
+from exports.choices import FieldType, OptOutValue
 from exports.contacts.field_types import get_parser
 from exports.contacts.fields import ContactDataError
-from exports.contacts.normalization import ParseOptions, Parser, normalize_text
+from exports.contacts.normalization import ParseOptions, Parser, normalize_consent, normalize_text
 from exports.contacts.phones import normalize_phone
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactField
@@ -121,6 +121,8 @@ def _make_parser(field: ContactField, options: ParseOptions) -> Parser:
     if field.type == FieldType.PHONE:
         return str.strip  # This only finds blank texts. `merge()` parses the others once it knows the country.
     parser = partial(_parse_typed, get_parser(field.type, replace(options, currency=field.currency)))
+    if field.opt_out_value == OptOutValue.NO:
+        parser = partial(_parse_typed, normalize_consent)
     if field.type in _REPETITIVE_TYPES:
         return lru_cache(MAX_CACHED_VALUES)(parser)
     return parser

@@ -6,6 +6,7 @@ libphonenumber alone would dial the letters of a label, and join two numbers int
 import re
 import unicodedata
 from dataclasses import dataclass
+from enum import IntEnum
 from functools import cache
 from typing import Final
 
@@ -15,8 +16,6 @@ from phonenumbers import PhoneMetadata, PhoneNumber
 MAX_DIGITS: Final = 15
 """The maximum length of an international number (ITU-T E.164)."""
 MAX_TEXT_LENGTH: Final = 250
-MIN_NATIONAL_DIGITS: Final = 6
-"""The length from which a group of digits is a number of its own, not an area code or part of a remark."""
 
 _PLAIN: Final = re.compile(r"\+?[0-9 ()-]{6,30}")
 _PUNCTUATION: Final = str.maketrans("", "", " ()-")
@@ -48,8 +47,6 @@ _NO_NUMBER: Final = "$^"
 """A pattern that no number matches."""
 _MIN_UNPREFIXED_DIGITS: Final = 8
 _MIN_INTERNATIONAL_DIGITS: Final = 11
-_MIN_TELLING_DIGITS: Final = 7
-"""Without a country, a shorter number would be too many people's."""
 _WRITTEN: Final = re.compile(r"\+?\d[\d\s()./\u2010-\u2015-]*")
 _TRUNK_PREFIX: Final = re.compile(
     r"8(?=[3479]\d{9}$|[1-7]\d{7}$)"  # Russia, Kazakhstan and Turkmenistan
@@ -59,6 +56,30 @@ _TRUNK_PREFIX: Final = re.compile(
 """The trunk prefixes that are not just a zero."""
 _EXIT_CODE: Final = re.compile(r"00|011(?=[\s.-])")
 _MAIN_COUNTRIES: Final = {str(code): regions[0] for code, regions in phonenumbers.COUNTRY_CODE_TO_REGION_CODE.items()}
+
+
+class PhoneLength(IntEnum):
+    """How many digits make a text look like a phone number. The less else points to one, the more it takes.
+
+    The first three decide which keys are stored, so they must not change.
+    """
+
+    POSSIBLE = 6
+    """Where a number is expected. Fewer digits are an area code, or part of a remark."""
+    IDENTIFYING = 7
+    """Enough to stand for a person, even without a country. A shorter number would be too many people's."""
+    IN_TEXT = 8
+    """In a text field, which may hold any code."""
+    IN_UNKNOWN_COLUMN = 10
+    """In a column that only its values speak for. This is one more than a ZIP+4 code has."""
+
+
+def has_phone_length(text: str, length: PhoneLength) -> bool:
+    return count_digits(text) >= length
+
+
+def count_digits(text: str) -> int:
+    return sum(map(str.isdigit, text))
 
 
 def normalize_phone(text: str, country: str = "") -> str | None:
@@ -78,7 +99,7 @@ def keep_digits(text: str) -> str:
 
 def looks_national(text: str) -> bool:
     """Return whether text may be a phone number that lacks only its country code."""
-    return "+" not in text and sum(map(str.isdigit, text)) >= MIN_NATIONAL_DIGITS
+    return "+" not in text and has_phone_length(text, PhoneLength.POSSIBLE)
 
 
 def list_national_numbers(text: str) -> list[str]:
@@ -94,7 +115,7 @@ def looks_like_several(text: str) -> bool:
     """Return whether text has the digits of more than one number, whatever their country is."""
     parts = [part for piece in _SEPARATOR.split(text[:MAX_TEXT_LENGTH]) for part in piece.split("/")]
     lengths = [len(keep_digits(part)) for part in parts]
-    return sum(length >= MIN_NATIONAL_DIGITS for length in lengths) > 1 or max(lengths) > len("00") + MAX_DIGITS
+    return sum(length >= PhoneLength.POSSIBLE for length in lengths) > 1 or max(lengths) > len("00") + MAX_DIGITS
 
 
 def find_phones(text: str, country: str = "") -> list[str]:
@@ -131,7 +152,7 @@ def find_written_numbers(text: str) -> list[str]:
 
 def _read_without_country(digits: str) -> list[str]:
     significant = digits.lstrip("0")
-    if len(significant) < _MIN_TELLING_DIGITS:
+    if not has_phone_length(significant, PhoneLength.IDENTIFYING):
         return []
     numbers = [significant]
     if significant == digits and len(digits) >= _MIN_INTERNATIONAL_DIGITS:
@@ -194,7 +215,7 @@ def _parse_all(text: str, country: str) -> list[str | None]:
             digits = keep_digits(part)
             if numbers and 0 < len(digits) < _MIN_UNPREFIXED_DIGITS:
                 # The end of a second number, as in "030 123456 / 654321", or a remark such as "after 6".
-                if part is not piece or len(digits) >= MIN_NATIONAL_DIGITS:
+                if part is not piece or len(digits) >= PhoneLength.POSSIBLE:
                     numbers.append(None)
             elif digits:
                 # What is left of "0800 123 TAXI" has a possible length, so next to words a number must be valid.
@@ -244,7 +265,7 @@ def _is_whole(text: str, country: str) -> bool:
     number = _try_parse(text, country)
     if number is None:  # Without its country, only its length tells a number from an area code.
         return len(keep_digits(text).lstrip("0")) >= _MIN_UNPREFIXED_DIGITS
-    return len(str(number.national_number)) >= MIN_NATIONAL_DIGITS and _is_possible(number)
+    return len(str(number.national_number)) >= PhoneLength.POSSIBLE and _is_possible(number)
 
 
 def _parse_to_e164(text: str, country: str, *, is_strict: bool) -> str | None:

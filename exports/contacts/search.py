@@ -12,7 +12,8 @@ from psycopg import sql
 from exports.choices import NAME_ROLES, FieldRole, FieldType, IdentifierKind
 from exports.contacts.fields import get_fields, get_roles, original_sql
 from exports.contacts.matching.addresses import read_postal_code
-from exports.contacts.matching.identifiers import Details, Hasher, get_hasher
+from exports.contacts.matching.details import Details
+from exports.contacts.matching.identifiers import Hasher, get_hasher
 from exports.contacts.normalization import fold
 from exports.contacts.phones import list_readings, looks_national
 from exports.models import Contact, ContactField, ContactStore
@@ -91,7 +92,7 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
 
     Exact matches of an ID, email address or phone number come first, then the contacts with all words of `text`.
 
-    Exact matches are found by hash, so the search also finds deleted contacts and former email addresses.
+    Exact matches are found by hash, so the search also finds deleted contacts, and former addresses and numbers.
     """
     contacts = Contact.all_objects.filter(tenant_id=tenant_id)
     hasher = get_hasher(tenant_id)

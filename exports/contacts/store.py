@@ -18,7 +18,7 @@ from exports.contacts.fields import get_fields
 from exports.contacts.list_matches import find_lists_with_matches, match_contacts, select_candidates
 from exports.contacts.locks import lock_store
 from exports.contacts.matching.identifiers import Identifiers, get_hasher
-from exports.contacts.matching.links import Linker
+from exports.contacts.matching.linker import Linker
 from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions
 from exports.contacts.parsing import ValueChange, Values
 from exports.contacts.values import SPREADSHEET_ERRORS
@@ -93,7 +93,7 @@ _KEEP_LOWER_BOUND: Final = "originals[1] = contacts.originals[1], normalized[1] 
 # With a plain equality, the planner may choose a join that reads all contacts for each batch.
 _IS_GIVEN: Final = "contacts.id = ANY (ARRAY[given.id])"
 _UPDATE_VALUES: Final = f"UPDATE contacts SET {{values}}, {_SET_METADATA} FROM ({{rows}}) given WHERE {_IS_GIVEN}"
-# The lookup hashes come from the updated row, because a trigger adds its former email addresses.
+# The lookup hashes come from the updated row, because a trigger adds its former details.
 _UPDATE_VALUES_AND_KEYS: Final = f"""
 WITH updated AS (
     UPDATE contacts

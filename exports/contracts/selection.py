@@ -225,6 +225,8 @@ class SelectionTerms(Terms):
     """
     filters: Conditions = Field((), title="Conditions")
     """Only contacts that match all conditions are sent. In a group, one matching condition is enough."""
+    is_stop_file: bool | None = Field(None, title="Stop file")
+    """Whether the opt-outs that `filters` select are a list of people not to contact. None if nobody has said."""
     one_row_per: OneRowPer | None = None
     """Send only one of the contacts that share a postal address or a value. An export cannot change this rule."""
     columns: tuple[Column, ...] = Field(min_length=1, max_length=MAX_COLUMNS)

@@ -105,6 +105,14 @@ class Versions:
         return self.proposed or self.active
 
     @property
+    def needs_purposes(self) -> bool:
+        """Whether the next version must have purposes.
+
+        A contract that has never had any can still get a new password or key without changing who is sent.
+        """
+        return self.base is None or bool(self.base.purposes)
+
+    @property
     def authors(self) -> tuple[str, ...]:
         """The authors of the proposed contract version, newest first.
 

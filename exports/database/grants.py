@@ -36,12 +36,14 @@ CONTACT = (
     " near_address_hashes near_building_hashes initials_hash flat_hash"
     " near_phone_hashes other_email_hashes mention_hashes district_hash row_hash updated_at deleted_at"
 )
+CONTACT_FIELD = "key label type currency role opt_out_value opt_out_purposes holds_no_opt_out is_someone_elses"
 FILE_NAME = "destination_id job_id location pattern name file_time period number"
 IMPORT_STATE = (
     "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
     " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
     " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at resolution stalls_at"
     " stall_cause name mode file_id kept_newer kept_numbers late_opt_outs late_opt_out_numbers as_of failing_since"
+    " feed_id kept_opt_outs kept_opt_out_numbers"
 )
 HOLD_REASON = "reason has_new_host_key is_outage"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
@@ -116,6 +118,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "export_rejections": READ,
         "authorized_files": READ,
         "exported_contacts": READ,
+        "contact_changes": READ,
         "stored_files": update(FILE_DELETION),
         "stored_file_chunks": READ | {"DELETE": ALL},
         "downloads": insert("id file_id downloaded_by"),
@@ -184,9 +187,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         # A contact keeps its number, tenant and ID hash permanently (I14): deleting it leaves a tombstone.
         "contacts": insert(f"tenant_id id_hash {CONTACT}") | update(CONTACT),
         "contact_lookups": insert(ALL) | update("hashes search_terms"),
-        "contact_fields": insert("tenant_id key label type currency role opt_out_value opt_out_purposes position")
-        | update("key label type currency role opt_out_value opt_out_purposes")
-        | {"DELETE": ALL},
+        "contact_fields": insert(f"tenant_id position {CONTACT_FIELD}") | update(CONTACT_FIELD) | {"DELETE": ALL},
         "contact_imports": insert(ALL) | update(IMPORT_STATE),
         "contact_import_chunks": insert(ALL) | {"DELETE": ALL},
         # Conditions refer to a list by name, so its name and kind are immutable.
@@ -197,6 +198,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
         "sync_files": insert(ALL) | update("state digest is_listed is_too_old data_time time_source") | {"DELETE": ALL},
+        "feeds": EDIT,
+        "opt_out_reports": insert(ALL) | update("contacts") | {"DELETE": ALL},
         "contact_writes": insert(ALL) | {"DELETE": ALL},
         "contact_stores": insert("tenant_id ciphertext revision hashed_revision imported_at logged_since")
         | update("revision hashed_revision imported_at logged_since"),

@@ -119,6 +119,7 @@ def build(
     conditions: Sequence[FilterEntry] = (),
     numbers: Sequence[int] | None = None,
     one_row_per: OneRowPer | None = None,
+    is_stop_file: bool | None = None,
     progress: Callable[[int, int], None] = lambda _rows, _size: None,
 ) -> ExportFile:
     """Build the file for an export attempt from a single snapshot of the contacts.
@@ -152,10 +153,14 @@ def build(
             settings["enable_sort"] = "off"
 
         if contract.only_changes:
-            query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per, day=day)
+            query = ContactQuery.load(
+                tenant_id, contract, conditions, numbers, one_row_per, day=day, is_stop_file=is_stop_file
+            )
             statements = _compose_delta_build(query, job_id, attempt_id)
         elif contract_id is None or conditions or numbers is not None or is_merged or uses_lists:
-            query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per, day=day)
+            query = ContactQuery.load(
+                tenant_id, contract, conditions, numbers, one_row_per, day=day, is_stop_file=is_stop_file
+            )
             statements = _compose_full_build(_compose_full_queries(query), settings, attempt_id)
         else:
             may_test_fields = contract.filters or contract.purposes

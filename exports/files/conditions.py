@@ -36,7 +36,7 @@ from exports.contacts.fields import (
     normalized_sql,
     original_sql,
 )
-from exports.contacts.matching.rules import MIN_SHARING_NAMES
+from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.contacts.tags import strip_notation
 from exports.errors import SelectionError

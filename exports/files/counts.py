@@ -96,6 +96,8 @@ class BuildCounts(BaseModel):
 
     Invalid values are exported this way in formatted or hashed columns, and spreadsheet errors in all columns.
     """
+    flag_digests: dict[str, int] = {}
+    """For each marked field that the partner must obey, a checksum of the set of contacts that it flags."""
     cut: dict[str, int] = {}
     """The number of values in the file that were cut to their column's maximum length, by header."""
     lists: tuple[UsedList, ...] = ()
@@ -143,6 +145,10 @@ class BuildCounts(BaseModel):
     def _list_changes(self) -> Iterator[tuple[StepKind, str, int]]:
         """Yield the step, the label and the change of each line between the waterfall's first and last."""
         for exclusion in self.exclusions:
+            if exclusion.step is StepKind.INVALID_VALUES:
+                if exclusion.count:
+                    yield exclusion.step, exclusion.label, -exclusion.count
+                continue
             with_valid_values = exclusion.count - exclusion.invalid
             yield exclusion.step, exclusion.label, -with_valid_values
             if exclusion.invalid:

@@ -50,6 +50,8 @@ def build_selection(
     conditions: Sequence[FilterEntry],
     external_ids: Collection[str] | None,
     one_row_per: OneRowPer | None = None,
+    *,
+    is_stop_file: bool | None = None,
 ) -> BuiltSelection:
     """Build an unsaved `Selection`, resolving any external IDs to the tenant's current contacts.
 
@@ -72,11 +74,14 @@ def build_selection(
 
     stored_conditions = [condition.model_dump(mode="json") for condition in conditions]
     stored_rule = one_row_per.model_dump() if one_row_per else None
-    fingerprint = get_hasher(tenant_id).hash_id(json.dumps([stored_conditions, ids, stored_rule], sort_keys=True))
+    # Without an answer, the ID is the one that a request had before an upgrade, so that its retry is recognized.
+    answer = {} if is_stop_file is None else {"is_stop_file": is_stop_file}
+    content = [stored_conditions, ids, stored_rule, *answer.values()]
+    fingerprint = get_hasher(tenant_id).hash_id(json.dumps(content, sort_keys=True))
     selection = Selection(
         id=uuid.uuid5(request_id, str(fingerprint)),
         tenant_id=tenant_id,
-        rules={"conditions": stored_conditions, "one_row_per": stored_rule},
+        rules={"conditions": stored_conditions, "one_row_per": stored_rule, **answer},
         numbers=numbers,
         unknown_count=len(unknown_ids),
     )
@@ -144,7 +149,11 @@ def apply_selection(query: ContactQuery, selection: Selection | None) -> Contact
     if selection is None:
         return query
     return replace(
-        query, conditions=get_conditions(selection), numbers=selection.numbers, one_row_per=get_rule(selection)
+        query,
+        conditions=get_conditions(selection),
+        numbers=selection.numbers,
+        one_row_per=get_rule(selection),
+        is_stop_file=selection.is_stop_file,
     )
 
 

@@ -40,14 +40,23 @@ from exports.files.conditions import (
 )
 from exports.files.counts import StepKind
 from exports.files.list_conditions import compose_is_invalid, compose_versions
-from exports.files.opt_outs import list_opt_out_conditions
+from exports.files.opt_outs import (
+    Application,
+    compose_is_opted_out,
+    judge_marked_fields,
+    list_opt_out_conditions,
+    list_validity_conditions,
+)
 from exports.files.ordering import compose_sorted
-from exports.models import IdentifierList
+from exports.models import ContactField, IdentifierList
 from exports.purposes import read_purposes
 from exports.sql import execute
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant}, {purposes}::text[])")
 """An SQL query that returns the primary keys of the contacts that privacy requests leave out for some purposes."""
+
+FLAG_DIGEST: Final = sql.SQL("sum(hashint8(id)) FILTER (WHERE {})")
+"""An aggregate for a value of `BuildCounts.flag_digests`."""
 
 MAX_INSPECTED_ROWS: Final = 1_000
 
@@ -98,6 +107,7 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
     'placeholder_keys', count(*) FILTER (WHERE has_placeholder AND step IS NULL),
     'invalid', {invalid},
     'blanked', {blanked},
+    'flag_digests', {flag_digests},
     'lists', {lists},
     'imported_at', (SELECT imported_at FROM contact_stores WHERE tenant_id = {tenant}),
     'revision', (SELECT revision FROM contact_stores WHERE tenant_id = {tenant}))) AS statistics
@@ -150,6 +160,7 @@ class ContactQuery:
         one_row_per: The export's rule, which applies only if the contract has none.
         lists: The tenant's lists, if they are already loaded.
         day: The day of the file, from which anniversaries count; see `find_file_time()`. None means today.
+        is_stop_file: The answer that was given with `conditions`.
     """
 
     tenant_id: UUID
@@ -160,6 +171,7 @@ class ContactQuery:
     one_row_per: OneRowPer | None = None
     lists: Sequence[IdentifierList] | None = None
     day: date | None = None
+    is_stop_file: bool | None = None
 
     @classmethod
     def load(
@@ -171,8 +183,18 @@ class ContactQuery:
         one_row_per: OneRowPer | None = None,
         *,
         day: date | None = None,
+        is_stop_file: bool | None = None,
     ) -> Self:
-        return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers, one_row_per, day=day)
+        return cls(
+            tenant_id,
+            contract,
+            get_fields(tenant_id),
+            conditions,
+            numbers,
+            one_row_per,
+            day=day,
+            is_stop_file=is_stop_file,
+        )
 
     @property
     def rule(self) -> OneRowPer | None:
@@ -185,6 +207,12 @@ class ContactQuery:
     @property
     def list_conditions(self) -> list[Condition]:
         return find_list_conditions([*self.contract.filters, *self.conditions])
+
+    @property
+    def obeyed_fields(self) -> list[ContactField]:
+        """The marked fields that are sent as columns, and that the partner must obey."""
+        judged = judge_marked_fields(self.contract, self.fields, self.conditions, is_stop_file=self.is_stop_file)
+        return [field for field, application in judged if application is Application.SENT]
 
     @property
     def passes(self) -> sql.Composed:
@@ -205,6 +233,7 @@ class ContactQuery:
         # These come before the export's conditions, so that the share that they leave out is steady.
         position = len(self.contract.filters)
         steps[position:position] = self._list_opt_out_steps(self.conditions)
+        steps += self._list_validity_steps(self.conditions)
         if self.numbers is not None:
             is_listed = sql.SQL("contact.id = ANY ({}::bigint[])").format(list(self.numbers))
             steps.append(QueryStep(StepKind.LISTED_IDS, "Not listed by ID", is_listed))
@@ -394,6 +423,13 @@ class ContactQuery:
                 invalid[key] = is_invalid_sql(field)
                 blanked[key] = invalid[key] if key in formatted else is_spreadsheet_error_sql(field)
 
+        flags = {}
+        flag_digests = {}
+        for field in self.obeyed_fields:
+            flag = f"flag_{field.position}"
+            flags[flag] = compose_is_opted_out(field)
+            flag_digests[field.key] = FLAG_DIGEST.format(sql.SQL("step IS NULL AND ") + sql.Identifier(flag))
+
         before_narrowing: sql.Composable = sql.NULL
         if self.is_narrowed:
             # The contract's conditions are the first steps.
@@ -411,14 +447,17 @@ class ContactQuery:
             lists=compose_versions(self.list_conditions, self.fields),
             invalid=_count_keys(invalid, "invalid"),
             blanked=_count_keys(blanked, "blanked"),
+            flag_digests=compose_counts(flag_digests),
             judged=self.judge(
                 scope,
+                is_eligible=False,
                 is_allowed=self._is_allowed() if self.is_narrowed else sql.NULL,
                 is_unmatched_invalid=self._is_unmatched_invalid(),
                 tests_invalid=self._list_invalid_steps(),
                 has_placeholder=compose_is_placeholder(self.rule, self.fields),
                 invalid=_list_keys(invalid),
                 blanked=_list_keys(blanked),
+                **flags,
             ),
         )
 
@@ -437,14 +476,25 @@ class ContactQuery:
 
     def _list_opt_out_steps(self, conditions: Sequence[FilterEntry]) -> list[QueryStep]:
         steps = []
-        for condition in list_opt_out_conditions(self.contract, self.fields, conditions):
+        for condition in list_opt_out_conditions(
+            self.contract, self.fields, conditions, is_stop_file=self.is_stop_file
+        ):
             label = f"Opt-outs in {self.fields[condition.field].label}"
             steps.append(QueryStep(StepKind.OPT_OUT_FIELD, label, self._compose_entry(condition), condition))
         return steps
 
+    def _list_validity_steps(self, conditions: Sequence[FilterEntry]) -> list[QueryStep]:
+        steps = []
+        groups = list_validity_conditions(self.contract, self.fields, conditions, is_stop_file=self.is_stop_file)
+        for key, group in groups.items():
+            label = f"Invalid values in {self.fields[key].label}"
+            steps.append(QueryStep(StepKind.INVALID_VALUES, label, self._compose_entry(group), group))
+        return steps
+
     def _is_allowed(self) -> sql.Composed:
         """Return a predicate for the contacts that the contract's purposes allow, whatever the export selects."""
-        opt_outs = [step.predicate for step in self._list_opt_out_steps(()) if step.predicate]
+        steps = [*self._list_opt_out_steps(()), *self._list_validity_steps(())]
+        opt_outs = [step.predicate for step in steps if step.predicate]
         return sql.SQL(" AND ").join([self._is_not_suppressed(), *opt_outs])
 
     def _is_live(self) -> sql.Composed:

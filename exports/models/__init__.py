@@ -25,6 +25,7 @@ from exports.models.destinations import (
 )
 from exports.models.downloads import DeletionCause, Download, StoredFile, StoredFileChunk
 from exports.models.exports import CancellationRequest, Delivery, ExportAttemptEvent, ExportJob, OutboxMessage
+from exports.models.feeds import Feed, OptOutReport
 from exports.models.files import AuthorizedFile, ContactChange, ExportedContacts
 from exports.models.history import CreationRequest, ExportRejection, TermsChange
 from exports.models.import_choices import ImportMode, ImportTarget
@@ -110,6 +111,7 @@ __all__ = [
     "ExportProblem",
     "ExportRejection",
     "ExportedContacts",
+    "Feed",
     "FeedEvent",
     "FileName",
     "FileState",
@@ -127,6 +129,7 @@ __all__ = [
     "ListRelease",
     "Membership",
     "NoticeStatus",
+    "OptOutReport",
     "OutboxMessage",
     "OverwriteAgreement",
     "PrivacyIdentifier",

@@ -1,7 +1,8 @@
 """The model fields that load an import's JSON columns as objects, and the types of its saved report."""
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any, Final, Literal
 
 from django.db import models
 from pydantic import TypeAdapter
@@ -14,6 +15,37 @@ Effect = Literal["changed", "emptied", "invalid"]
 ProblemKind = Literal["skipped", "unreadable", "remark"]
 
 
+class RiskKind(StrEnum):
+    QUESTION = "question"
+    """The import needs an answer instead of a confirmation."""
+    SHARED_FIELD = "shared_field"
+    UNKNOWN_COLUMN = "unknown_column"
+    UNKNOWN_FORMAT = "unknown_format"
+    GUESSED_COLUMN = "guessed_column"
+    MISSING_COLUMNS = "missing_columns"
+    CHANGED_MAPPING = "changed_mapping"
+    OTHER_PEOPLE = "other_people"
+    CHANGED_VALUES = "changed_values"
+    ADDITIONS = "additions"
+    DELETIONS = "deletions"
+    OLD_DATA = "old_data"
+    LOST_ROWS = "lost_rows"
+    UNUSABLE_VALUES = "unusable_values"
+    OUTDATED_PREVIEW = "outdated_preview"
+    UNRECORDED = "unrecorded"
+    """The import is from a release that stored no kind."""
+
+
+_ABOUT_FEED: Final = (
+    RiskKind.SHARED_FIELD,
+    RiskKind.UNKNOWN_COLUMN,
+    RiskKind.UNKNOWN_FORMAT,
+    RiskKind.GUESSED_COLUMN,
+    RiskKind.MISSING_COLUMNS,
+    RiskKind.CHANGED_MAPPING,
+)
+
+
 @dataclass(frozen=True, slots=True)
 class Risk:
     """A reason for a user to confirm an import.
@@ -21,24 +53,34 @@ class Risk:
     Attributes:
         note: What explains the `summary`. The import's page shows each of its lines as a paragraph.
         field: With `effect`, it names the count that the risk refers to, if any.
-        frozen_field: The key of the field whose column is disputed, if that is the risk. A completed import that
-            has this risk and does not fill the field records its sender's answer.
         question: A `Question`, if the import needs an answer instead of a confirmation.
+        column: The column that the question is about, if any.
         choices: The likely answers to it.
         lost_rows: Digests of the rows that cannot be used, if that is the risk.
     """
 
+    kind: RiskKind
     summary: str
     note: str = ""
     field: str = ""
     effect: Effect | Literal[""] = ""
-    frozen_field: str = ""
     question: str = ""
+    column: str = ""
     choices: tuple[str, ...] = ()
     lost_rows: tuple[int, ...] = ()
 
     def __str__(self) -> str:
         return " ".join([self.summary, *self.note.splitlines()]).strip()
+
+    @property
+    def is_about_feed(self) -> bool:
+        """Whether the file might not have this risk in another feed."""
+        return self.kind in _ABOUT_FEED
+
+    @property
+    def code(self) -> str:
+        """What a script names the question by, such as `hidden_rows` or `opt_out:DNC`."""
+        return f"{self.question}:{self.column}" if self.column else self.question
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,8 +9,16 @@ from django.db import models, transaction
 
 from exports.actor_names import ActorKind
 from exports.models.base import ClockTimestamp
+from exports.models.feeds import Feed
 from exports.models.import_choices import ImportMode, ImportTarget
-from exports.models.import_fields import ColumnSummary, DataclassListField, ImportSettingsField, Risk, RowProblem
+from exports.models.import_fields import (
+    ColumnSummary,
+    DataclassListField,
+    ImportSettingsField,
+    Risk,
+    RiskKind,
+    RowProblem,
+)
 from exports.models.lists import IdentifierList
 from exports.models.syncs import FileState, Sync, SyncFile
 from exports.models.tenants import Tenant
@@ -124,6 +132,8 @@ class ContactImport(models.Model):
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+", db_index=False)
     source = models.TextField()
     sync = models.ForeignKey(Sync, on_delete=models.SET_NULL, related_name="imports", null=True)
+    feed = models.ForeignKey(Feed, on_delete=models.SET_NULL, related_name="imports", null=True)
+    """None until its file has been read, while it would start a new feed, and if it has no file."""
     target = models.TextField(default=ImportTarget.CONTACTS.value)
     target_list = models.ForeignKey(IdentifierList, on_delete=models.SET_NULL, related_name="imports", null=True)
     name = models.TextField(default="")
@@ -159,6 +169,10 @@ class ContactImport(models.Model):
     late_opt_outs = models.IntegerField(default=0, db_default=0)
     """The number of contacts for which an opt-out in this import replaces a newer value."""
     late_opt_out_numbers = ArrayField(models.BigIntegerField(), default=list, db_default=[])
+    """The numbers of the first of those contacts."""
+    kept_opt_outs = models.IntegerField(default=0, db_default=0)
+    """The number of contacts that keep an opt-out which this import lacks, because its file cannot end that."""
+    kept_opt_out_numbers = ArrayField(models.BigIntegerField(), default=list, db_default=[])
     """The numbers of the first of those contacts."""
     problems = DataclassListField(RowProblem, default=list)
     """The first rows of each kind that were skipped or need a remark."""
@@ -277,9 +291,9 @@ class ContactImport(models.Model):
         return f"Import {self.id.hex[:8]}"
 
     @property
-    def header(self) -> set[str]:
-        """The names of all columns in the file of a previewed or completed import."""
-        return self.settings.known_columns.union(self.ignored_columns)
+    def names_only_choices(self) -> bool:
+        """Whether `settings` have only what a script has given. A preview or a mapping page fills in all the rest."""
+        return not (self.needs_review or self.preview_digest)
 
     @property
     def data_time(self) -> datetime:
@@ -299,11 +313,20 @@ class ContactImport(models.Model):
         return self.status in PAUSED_STATUSES and has_file and not self.question
 
     @property
-    def question(self) -> Risk | None:
-        """The question about its file that it waits for an answer to. It then has no preview."""
+    def can_choose_feed(self) -> bool:
+        """A sync keeps its feed for good."""
+        return self.can_be_mapped and not (self.sync_id and Feed.objects.filter(sync=self.sync_id).exists())
+
+    @property
+    def questions(self) -> list[Risk]:
+        """The questions about its file that it waits for answers to. It then has no preview."""
         if self.status != ImportStatus.WAITING:
-            return None
-        return next((risk for risk in self.risks if risk.question), None)
+            return []
+        return [risk for risk in self.risks if risk.kind is RiskKind.QUESTION]
+
+    @property
+    def question(self) -> Risk | None:
+        return next(iter(self.questions), None)
 
     @property
     def needs_decision(self) -> bool:

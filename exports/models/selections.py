@@ -31,7 +31,7 @@ class Selection(models.Model):
     """
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+")
     rules = VersionedJSONField(SELECTION)
-    """An object with the keys `conditions` and `one_row_per`."""
+    """An object with the keys `conditions` and `one_row_per`, and `is_stop_file` if that was answered."""
     numbers = ArrayField(models.BigIntegerField(), null=True)
     """The internal IDs (`Contact.id`) of the contacts to which this selection is limited.
 
@@ -59,3 +59,9 @@ class Selection(models.Model):
         """An `exports.contacts.conditions.OneRowPer`, as JSON."""
         rule: dict[str, str] | None = self.rules["one_row_per"]
         return rule
+
+    @property
+    def is_stop_file(self) -> bool | None:
+        """Whether the opt-outs that it selects are a list of people not to contact. None if nobody has said."""
+        answer: bool | None = self.rules.get("is_stop_file")
+        return answer

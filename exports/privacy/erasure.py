@@ -11,6 +11,7 @@ from uuid import UUID
 from django.db import transaction
 
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_store, wait_for_lock
+from exports.contacts.reports import clear_reports, find_reports
 from exports.contacts.store import delete_contacts
 from exports.models import ContactImport, DeletionCause, Destination, PrivacyRequest, RequestKind, StoredFile
 from exports.privacy.selections import (
@@ -51,6 +52,7 @@ def erase_person(request: PrivacyRequest) -> None:
     if person.numbers:
         StoredFile.objects.filter(tenant_id=request.tenant_id).delete_content(DeletionCause.ERASURE)
         delete_contacts(request.tenant_id, person.numbers)
+        clear_reports(find_reports(request.tenant_id), person.numbers)
 
 
 def continue_erasure(request: PrivacyRequest) -> bool:

@@ -11,7 +11,7 @@ from psycopg import sql
 from exports.choices import NAME_ROLES, FieldRole, FieldType
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.matching.identifiers import Hasher, get_hasher
-from exports.contacts.matching.rules import MIN_SHARING_NAMES
+from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.contracts.versions import read_contract
 from exports.files.columns import compose_cell
 from exports.files.received import show_cell

@@ -1,7 +1,7 @@
 """Changes which purposes an objection covers, and keeps its notices in step with them and with the contracts."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from typing import Final
 from uuid import UUID
 
@@ -49,6 +49,17 @@ def widen_requests(tenant_id: UUID, request_ids: Collection[UUID], purposes: Col
             _save_purposes(requests, wider, widened_at=ClockTimestamp(), planned_at=None)
             details = [(request, _describe_change(request, wider)) for request in requests]
             AuditEntry.objects.record_each(actor, "Widened objection", details)
+
+
+def widen_each(tenant_id: UUID, added: Mapping[UUID, Collection[str]], actor: str) -> None:
+    """Like `widen_requests()`, with other purposes for each request. The caller holds `lock_links`."""
+    # All at once, because the order of their IDs is the one in which `follow_new_purposes()` locks them.
+    requests = PrivacyRequest.objects.filter(id__in=added).select_for_update(no_key=True).order_by("id")
+    ids_by_purposes = defaultdict(list)
+    for request_id in requests.values_list("id", flat=True):
+        ids_by_purposes[frozenset(added[request_id])].append(request_id)
+    for purposes, request_ids in ids_by_purposes.items():
+        widen_requests(tenant_id, request_ids, purposes, actor)
 
 
 def narrow_request(request: PrivacyRequest, removed: Collection[str], actor: str, reason: str) -> None:

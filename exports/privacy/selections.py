@@ -10,7 +10,8 @@ from exports.contacts.conditions import WITH_FRAGMENT, Condition, Stored, read_s
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.matching.identifiers import get_hasher
-from exports.contacts.matching.rules import DISTINCTIVE, ENTERED
+from exports.contacts.matching.person import ENTERED
+from exports.contacts.matching.records import DISTINCTIVE
 from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.files.typography import make_plain
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, PrivacyRequest, Selection
@@ -95,7 +96,8 @@ def _find_hashes(request: PrivacyRequest, contacts: list[Contact]) -> set[int]:
     shareable = set()
     for contact in contacts:
         hashes.add(contact.id_hash)
-        shareable.update(contact.email_hashes + contact.former_email_hashes + contact.phone_hashes)
+        shareable.update(contact.email_hashes + contact.former_email_hashes)
+        shareable.update(contact.phone_hashes + contact.former_phone_hashes)
     return hashes | (shareable - find_shared(request, shareable))
 
 

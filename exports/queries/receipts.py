@@ -57,7 +57,7 @@ class ReceiptFileSerializer(_Serializer):
     bytes = serializers.IntegerField(source="job.expected_file_bytes")
     sha256 = serializers.CharField()
     rows = serializers.IntegerField(source="file.rows", allow_null=True)
-    counts = serializers.DictField(source="file.counts", allow_null=True, help_text="Selected, left out and invalid.")
+    counts = serializers.DictField(allow_null=True, help_text="Selected, left out and invalid.")
     waterfall = WaterfallLineSerializer(many=True, allow_null=True)
 
 
@@ -103,6 +103,7 @@ class ReceiptContractSerializer(_Serializer):
     columns = serializers.ListField(source="terms.columns", child=serializers.DictField())
     filters = serializers.ListField(source="terms.filters", child=serializers.DictField())
     one_row_per = serializers.DictField(source="terms.one_row_per", child=serializers.CharField(), allow_null=True)
+    is_stop_file = serializers.BooleanField(source="terms.is_stop_file", allow_null=True)
     proposed_by = serializers.CharField(source="created_by")
     proposed_at = serializers.DateTimeField(source="created_at", format=None)
     approved_by = serializers.CharField(source="decision.decided_by", allow_null=True)
@@ -176,6 +177,9 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
         "selection": history.selection,
         "export_name": history.name,
         "column_values": history.column_values,
+        # The checksum of a small set of contacts would name them.
+        "counts": history.file
+        and {name: count for name, count in history.file.counts.items() if name != "flag_digests"},
         "waterfall": list_waterfall(history.file.counts if history.file else None),
         "explanation": describe_proof(history) if job.status == Status.COMPLETED else failure_detail(job, history),
         "contradiction": describe_contradiction(history) or None,

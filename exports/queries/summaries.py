@@ -111,6 +111,7 @@ class SelectionSerializer(serializers.Serializer[Selection]):
 
     conditions = serializers.ListField(child=serializers.DictField())
     one_row_per = serializers.DictField(child=serializers.CharField(), allow_null=True)
+    is_stop_file = serializers.BooleanField(allow_null=True, help_text="Null if nobody has said.")
     listed_count = serializers.SerializerMethodField(help_text="Contacts in the ID list; null without a list.")
     unknown_count = serializers.IntegerField(help_text="Listed IDs that matched no contact.")
     erased_count = serializers.IntegerField(help_text="Listed contacts and condition values erased since.")

@@ -127,6 +127,7 @@ def _build_file(attempt: Attempt) -> ExportFile:
             conditions=get_conditions(attempt.selection) if attempt.selection else (),
             numbers=attempt.selection.numbers if attempt.selection else None,
             one_row_per=get_rule(attempt.selection) if attempt.selection else None,
+            is_stop_file=attempt.selection.is_stop_file if attempt.selection else None,
             progress=attempt.progress_tracker.built,
         )
     attempt.progress_tracker.built(file.rows, file.bytes)

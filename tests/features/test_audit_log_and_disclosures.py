@@ -43,7 +43,7 @@ def test_privacy_officer_downloads_who_received_a_person(partner: PartnerAccount
     shop.export()
 
     assert shop.read_files() == {"contacts-1.csv": b"external_id,email\nbob,bob@example.org\n"}
-    assert download_disclosures(officer, "bob") == [("Letter shop", "Delivered", "external_id, email")]
+    assert download_disclosures(officer, "bob") == [("Letter shop", "Delivered", "ID, Email")]
     assert download_disclosures(officer, "ann") == []
 
 
@@ -58,4 +58,4 @@ def test_disclosure_is_recorded_for_a_contact_with_a_number_above_65535(
     shop.export()
 
     disclosures = download_disclosures(shop.sign_in_as("Privacy officers"), "bob")
-    assert disclosures == [("Letter shop", "Delivered", "external_id, email")]
+    assert disclosures == [("Letter shop", "Delivered", "ID, Email")]

@@ -8,7 +8,7 @@ from django.core.management import call_command
 
 from exports.import_settings import ImportSettings
 from exports.models import ContactImport, ContractDraft
-from exports.models.import_fields import ColumnSummary, Risk
+from exports.models.import_fields import ColumnSummary, Risk, RiskKind
 from exports.stored_formats import DRAFT, VERSION_KEY
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractDraftFactory, ImportFactory
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 def test_dumped_import_is_loaded_with_its_settings_and_report(tmp_path: Path) -> None:
     settings = ImportSettings(is_query_result=True)
     columns = [ColumnSummary(["E-Mail"], "email", changed=3, emptied=2, invalid=1, invalid_lines=[7])]
-    risks = [Risk("Two addresses are emptied.", field="email", effect="emptied")]
+    risks = [Risk(RiskKind.CHANGED_VALUES, "Two addresses are emptied.", field="email", effect="emptied")]
     ImportFactory.create(settings=settings, columns=columns, risks=risks)
     dump = tmp_path / "imports.json"
 

@@ -1,4 +1,4 @@
-"""The tutorial's consent field is marked by its import, and a late opt-out then keeps a contact from the partner."""
+"""An import marks a field of opt-outs, and neither an older nor a newer file gets its people to the partner."""
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -11,6 +11,8 @@ from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports
 from tests.support.docs.pages import find_code_blocks
 from tests.support.export_series import ExportSeries
+from tests.support.feeds import lines, receive, write
+from tests.support.letter_shop import LetterShop
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -36,8 +38,24 @@ def test_tutorials_consent_field_takes_a_late_opt_out(partner: PartnerAccount, l
     run_imports()
 
     # In this older file, Schulz has withdrawn, and Becker has not yet.
-    output = import_text(tenant, "ID;Postal consent\n3;no\n4;yes\n", f"--as-of={before_upload.isoformat()}")
+    output = import_text(
+        tenant, "ID;Postal consent\n3;no\n4;yes\n", f"--as-of={before_upload.isoformat()}", "--feed=crm"
+    )
 
     assert "Contacts whose opt-out replaces a newer value: 1." in output
     sent = series.path(series.deliver()).read_text(encoding="utf-8-sig").split()[1:]
     assert sent == ["Özil", "Müller", "Weiß", "Roux"]
+
+
+def test_nightly_file_does_not_undo_an_opt_out_from_the_website(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    shop = LetterShop(partner, local_worker, {}, columns=["external_id"], purposes=["marketing_post"])
+    text = lines("ID,Do not mail", "ann,no", "bo,yes", "cy,no")
+    import_text(shop.tenant, text, "--full")
+
+    write(shop, "patch", "ann", do_not_mail="yes")
+    output = import_text(shop.tenant, text, "--full")
+
+    assert "Contacts that keep an opt-out which this file cannot end: 1." in output
+    assert receive(shop) == {"cy"}

@@ -2,13 +2,13 @@
 
 import json
 from typing import Any
-from uuid import uuid4
 
 import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.models import Contact
 from tests.support.background import run_job
+from tests.support.console.pages import search_and_submit
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
 from tests.support.letter_shop import ANN_AND_BOB, LetterShop
@@ -57,10 +57,8 @@ def test_objection_over_rest_is_passed_on_and_respected(shop: LetterShop, web_cl
 
 def test_erasure_in_the_console_is_passed_on_and_outlasts_the_next_import(shop: LetterShop) -> None:
     officer = shop.sign_in_as("Privacy officers")
-    erasure = {"kind": "Erasure", "confirms_erasure": "on", "request_id": uuid4(), "email": "bob@example.org"}
-    bob = Contact.objects.get(external_id="bob")
 
-    officer.post("/admin/privacy-requests/search/", erasure | {"contacts": bob.id})
+    search_and_submit(officer, {"email": "bob@example.org"}, kind="Erasure", confirms_erasure="on")
     run_job("exports.process_privacy")
     import_text(shop.tenant, BOTH)
     shop.export()

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "reten
 def test_old_disclosure_is_deleted_and_the_latest_is_kept(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     shop = LetterShop(partner, local_worker, ANN_AND_BOB, keep_days=30)
     officer = shop.sign_in_as("Privacy officers")
-    disclosure = ("Letter shop", "Delivered", "external_id, email")
+    disclosure = ("Letter shop", "Delivered", "ID, Email")
     shop.export()
     shop.export()
     assert download_disclosures(officer, "bob") == [disclosure, disclosure]

@@ -70,15 +70,15 @@ class Association:
     def agree(self, name, **changes):
         assert contracts.approve(self.propose(name, **changes)) is ApprovalResult.RECORDED
 
-    def start(self, name, *conditions):
-        body = {"selection": {"conditions": conditions}} if conditions else {}
+    def start(self, name, *conditions, **selection):
+        body = {"selection": {"conditions": conditions, **selection}} if conditions else {}
         response = self.crm.post({"destination_id": str(self.partners[name].id), **body})
         assert response.status_code == 201, response.content
         return get_export(response.json()["id"])
 
-    def receive(self, name, *conditions):
+    def receive(self, name, *conditions, **selection):
         """Send a partner a file, and return whom it then has."""
-        job = self.start(name, *conditions)
+        job = self.start(name, *conditions, **selection)
         self.worker.run(job)
         return self.load(name, job)
 

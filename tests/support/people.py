@@ -2,11 +2,11 @@
 
 import csv
 from contextlib import suppress
-from uuid import uuid4
 
 from django.core.management import CommandError
 
 from exports.models import Contact, PrivacyRequest
+from tests.support.console.pages import search_and_submit, text_of
 from tests.support.contacts import import_text, preview_and_confirm, upload_text
 from tests.support.letter_shop import run_queued_exports
 from tests.support.roles import RoleClient
@@ -44,11 +44,12 @@ def record_over_rest(shop, kind="Objection", **details):
     return PrivacyRequest.objects.get(id=response.json()["id"])
 
 
-def record_in_console(shop, kind="Objection", **details):
-    """Record a request without selecting any contact."""
-    form = {"request_id": uuid4(), "kind": kind, "confirms_erasure": "on", **details}
-    assert shop.sign_in_as("Privacy officers").post(SEARCH, form).status_code == 302
-    return PrivacyRequest.objects.get(id=form["request_id"])
+def record_in_console(shop, kind="Objection", *, contacts=(), **details):
+    """Record a request for the selected contacts, which are none by default. None accepts the suggested ones."""
+    choices = {"kind": kind, "confirms_erasure": "on"} | ({} if contacts is None else {"contacts": contacts})
+    response = search_and_submit(shop.sign_in_as("Privacy officers"), details, **choices)
+    assert response.status_code == 302, text_of(response)
+    return PrivacyRequest.objects.latest("created_at")
 
 
 def record_by_file(shop, **details):

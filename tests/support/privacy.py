@@ -9,7 +9,6 @@ from datetime import timedelta
 from email import message_from_bytes, policy
 from typing import Any
 from unittest.mock import patch
-from uuid import uuid4
 
 from django.core.mail import EmailMessage
 from django.db import connection
@@ -25,6 +24,7 @@ from exports.purposes import ALL_PURPOSES, read_purposes
 from exports.states import Status
 from exports.support import failpoints
 from exports.transports.remote.retries import DeliveryAbortedError
+from tests.support.console.pages import search_and_submit
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
 from tests.support.roles import RoleClient, role, run_as
@@ -119,8 +119,7 @@ def read_mail(mail: EmailMessage) -> list[bytes]:
 def download_disclosures(officer: RoleClient, external_id: str) -> list[tuple[str, str, str]]:
     """Download a contact's data in the console, and return the recipient, delivery and data of each disclosure."""
     contact = Contact.objects.get(external_id=external_id)
-    form = {"external_id": external_id, "contacts": contact.id, "request_id": uuid4()}
-    page = officer.post("/admin/privacy-requests/search/", form).content.decode()
+    page = search_and_submit(officer, {"external_id": external_id}, contacts=contact.id).content.decode()
     _, table = page.split("Who received your data")
     cells = [" ".join(cell.split()) for cell in re.findall(r"<td>(.*?)</td>", table, re.DOTALL)]
     return list(zip(cells[1::5], cells[2::5], cells[4::5], strict=True))

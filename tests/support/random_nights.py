@@ -18,6 +18,7 @@ from exports.contacts.matching.identifiers import get_store
 from exports.contacts.parsing import ValueParser
 from exports.import_settings import ImportSettings
 from exports.imports.applying.changed_cells import CellComparer
+from exports.imports.applying.pipeline import Pipeline
 from exports.imports.reporting.report import Example
 from exports.imports.state.lifecycle import cancel_import, confirm_import
 from exports.imports.state.uploads import DELETED, find_problem_rows, read_excerpt
@@ -159,6 +160,12 @@ def read_contacts(tenant: Tenant) -> dict[str, dict[str, object]]:
     return contacts
 
 
+def _seed_without_feed(pipeline: Pipeline, _feed_id: object, make_seed: Any = Pipeline._make_seed) -> int:
+    """Let the twins' row hashes be equal, although their feeds have different IDs."""
+    return make_seed(pipeline, None)
+
+
+@patch.object(Pipeline, "_make_seed", _seed_without_feed)
 def compare_random_nights(tenant: Tenant, crm: NightlyCrm, mode: ImportMode, nights: int = 6) -> None:
     twin = TenantFactory.create()
     get_store(twin.id)

@@ -22,20 +22,25 @@ PINNED_DIGESTS: Final = {
     ("draft", 3): "b62bf80a72f173d6",
     ("contract", 4): "76859204478a47fd",
     ("draft", 4): "76859204478a47fd",
+    ("contract", 5): "bba87772673c804e",
+    ("draft", 5): "bba87772673c804e",
     ("selection", 3): "0cfcb0707875d2db",
+    ("selection", 4): "ff29a285e43e567c",
     ("delivery evidence", 4): "99043fdab62baaac",
     ("delivery evidence", 5): "070a9e7c9c9f01ef",
     ("delivery evidence", 6): "505420ae5e85699f",
     ("import", 3): "5d8b980ef24d99ef",
     ("import", 4): "a1a8ec6e6de92c1c",
     ("import", 5): "75d4ebae3e0b8de4",
+    ("import", 6): "910effbad568d000",
+    ("import", 7): "fd4f8e29afe4e848",
 }
 
 CONTRACT_TYPES: Final = [Contract, *(get_terms_class(kind) for kind in TransportKind)]
 STORED_TYPES: Final[dict[str, list[Any]]] = {
     "contract": CONTRACT_TYPES,
     "draft": CONTRACT_TYPES,
-    "selection": [Conditions, OneRowPer],
+    "selection": [Conditions, OneRowPer, bool],
     "delivery evidence": [Evidence],
     "import": [ImportSettings],
 }

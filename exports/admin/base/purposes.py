@@ -1,4 +1,4 @@
-"""The inputs with which a user chooses purposes."""
+"""The inputs with which a user chooses purposes, and says whether a file is a stop file."""
 
 from collections.abc import Iterable
 from typing import Any, Final
@@ -7,6 +7,8 @@ from django import forms
 from django.core.exceptions import ValidationError
 
 from exports.purposes import ALL_MARKETING, Purpose, list_all_purposes, read_purposes
+
+NEEDS_ANSWER: Final = "A condition selects opt-outs. Say whether this is a stop file."
 
 _ALL: Final = "all"
 _CHOSEN: Final = "chosen"
@@ -25,6 +27,24 @@ class PurposesField(forms.MultipleChoiceField):
 
     def clean(self, value: Any) -> list[str]:
         return read_purposes(super().clean(value))
+
+
+class StopFileField(forms.TypedChoiceField):
+    """Has no default, because either wrong answer gets someone contacted. See components/stop_file.html."""
+
+    widget = forms.RadioSelect
+
+    def __init__(self) -> None:
+        super().__init__(
+            label="A condition selects opt-outs. Is this a stop file?",
+            choices=[
+                (True, "Yes: the partner must not contact these people. No opt-out field leaves anyone out."),
+                (False, "No: they will be contacted, for example to ask for consent. Their other opt-outs apply."),
+            ],
+            coerce=lambda value: value == "True",
+            empty_value=None,
+            required=False,
+        )
 
 
 class ScopeForm(forms.Form):

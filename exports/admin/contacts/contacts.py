@@ -3,6 +3,7 @@
 Every access is recorded in the audit log, with contact numbers but without values or search terms.
 """
 
+from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import Any, Final, NamedTuple
 
@@ -22,9 +23,10 @@ from exports.admin.contract_text import describe_explanation
 from exports.admin.privacy.disclosures import MAX_LOADED, download_disclosures, get_disclosure_context
 from exports.choices import FieldRole, FieldType
 from exports.contacts.conditions import FilterEntry
-from exports.contacts.fields import get_fields, get_summary_fields
+from exports.contacts.fields import get_fields, get_summary_fields, leaves_out
+from exports.contacts.reports import list_reports_about
 from exports.contacts.search import count_contacts, search_contacts
-from exports.models import AuditEntry, Contact, ContactField, ContactStore
+from exports.models import AuditEntry, Contact, ContactField, ContactStore, OptOutReport
 from exports.models.audit import format_contact_numbers
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.subjects import find_suppressing_requests
@@ -150,6 +152,22 @@ class FieldValue(NamedTuple):
         return self.field.type != FieldType.TEXT and self.normalized != self.original
 
 
+class OptOut(NamedTuple):
+    field: ContactField
+    reports: list[OptOutReport]
+
+
+def list_opt_outs(contact: Contact, fields: Iterable[ContactField]) -> Iterator[OptOut]:
+    """Yield each of these fields in which a contact has refused. A consent that was never given is no refusal."""
+    marked = [field for field in fields if field.opt_out_value]
+    all_reports = list_reports_about(contact) if marked else []
+    for field in marked:
+        reports = [report for report in all_reports if report.field_id == field.id]
+        original = contact.get_original(field)
+        if reports or (original and leaves_out(field, original, contact.get_normalized(field))):
+            yield OptOut(field, reports)
+
+
 class ContactView(Page[Contact]):
     parent = CONTACT
     permission = "view_contact"
@@ -180,6 +198,7 @@ class ContactView(Page[Contact]):
         return super().get_context_data(
             contact=contact,
             values=values,
+            opt_outs=list(list_opt_outs(contact, fields)),
             answers=answers,
             privacy_requests=requests,
             narrow_scope=describe_purposes(covered) if is_narrow(covered) else "",

@@ -33,6 +33,7 @@ from exports.imports.targets.field_changes import (
     rename_field,
     request_conversion,
     request_deletion,
+    request_owner,
     request_role,
 )
 from exports.models import ContactField
@@ -74,6 +75,12 @@ class ExistingFieldForm(FieldForm):
         required=False,
         help_text="Names and postal addresses recognize people who made a privacy request. One field has each role.",
     )
+    is_someone_elses = forms.BooleanField(
+        label="This field is someone else's",
+        required=False,
+        help_text="Such as a spouse's number or an emergency contact. A privacy request with its value leaves the "
+        "contact out, but never confirms it. The contact's download omits the field.",
+    )
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
@@ -92,6 +99,8 @@ class ExistingFieldForm(FieldForm):
     def clean(self) -> None:
         if "role" in self.changed_data and {"type", "currency"} & set(self.changed_data):
             self.add_error("role", "Change the type first, and the role afterwards.")
+        if "is_someone_elses" in self.changed_data and {"type", "currency", "role"} & set(self.changed_data):
+            self.add_error("is_someone_elses", "Change the type or the role first, and this afterwards.")
 
 
 class ConvertibleFieldForm(ParseForm, ExistingFieldForm):
@@ -206,6 +215,16 @@ class FieldView(FormPage[ContactField]):
         if "role" in form.changed_data:
             role = FieldRole(data["role"]) if data["role"] else None
             return redirect("admin:import", request_role(field, role, self.actor).id)
+        if "is_someone_elses" in form.changed_data:
+            return self._change_owner(field, is_someone_elses=data["is_someone_elses"])
+        return redirect("admin:fields")
+
+    def _change_owner(self, field: ContactField, *, is_someone_elses: bool) -> HttpResponse:
+        if field.type in {FieldType.EMAIL, FieldType.PHONE}:
+            return redirect("admin:import", request_owner(field, self.actor, is_someone_elses=is_someone_elses).id)
+        field.is_someone_elses = is_someone_elses
+        field.save(update_fields=["is_someone_elses"])
+        audit(self.request, "Changed field", field, "Someone else's" if is_someone_elses else "The contact's own")
         return redirect("admin:fields")
 
 

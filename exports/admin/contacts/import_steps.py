@@ -9,6 +9,7 @@ from django.http import HttpRequest
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
+from django.utils.text import get_text_list
 
 from exports.access import IMPORT_PERMISSIONS
 from exports.admin.base.access import may
@@ -44,6 +45,13 @@ class ImportSteps:
         """Whether the user is offered to overwrite the newer data that this import would keep."""
         record = self.record
         return self.may_decide and record.status == ImportStatus.WAITING and record.source == ImportSource.CONSOLE
+
+    @cached_property
+    def choose_feed_url(self) -> str:
+        """Empty unless the user can give the import another feed."""
+        if self.may_decide and may(self.request, "view_contact") and self.record.can_choose_feed:
+            return reverse("admin:import_feed", args=[self.record.id])
+        return ""
 
     def choose_buttons(self) -> list[Button]:
         if not self.may_decide:
@@ -121,6 +129,9 @@ class ImportSteps:
                 yield _describe_queued(record)
             case ImportStatus.RUNNING:
                 yield Paragraph(text=f"{record.rows_read:,} rows read.")
+            case ImportStatus.WAITING if record.question and record.question.column:
+                columns = get_text_list([f"“{question.column}”" for question in record.questions], "and")
+                yield Paragraph(f"This file has {columns}, which may say who must be left out.", NOTHING_YET)
             case ImportStatus.WAITING if record.question:
                 yield Paragraph(record.question.summary, f"{record.question.note} {NOTHING_YET}")
             case ImportStatus.WAITING:
@@ -205,7 +216,7 @@ def _describe_preview(record: ContactImport) -> Iterator[Paragraph]:
         fate = "deleted" if record.mode == ImportMode.FULL else "kept"
         yield Paragraph(text=f"Contacts that are not in this file will be {fate}.")
     if record.overwrites_newer:
-        yield Paragraph("This file will overwrite newer data, including any opt-outs.")
+        yield Paragraph("This file will overwrite newer data, including any opt-outs that its feed can end.")
 
 
 def _describe_risks(record: ContactImport) -> Iterator[Paragraph]:

@@ -10,7 +10,7 @@ from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import looks_like_several, looks_national
 from exports.imports.mapping.headers import make_label
-from exports.imports.mapping.opt_out_labels import suggest_purposes
+from exports.imports.mapping.refusals import find_purposes
 from exports.imports.reporting.report import MAX_EXAMPLE_LENGTH, SKIPPED, Example, format_lines
 from exports.imports.state.uploads import DELETED, find_problem_rows, read_excerpt
 from exports.imports.targets.identifier_rows import label_part
@@ -113,6 +113,7 @@ class Preview:
         self.deleted = self._list_contacts(self._examples.pop(DELETED, []))
         self.kept = self._list_contacts(record.kept_numbers)
         self.late_opt_outs = self._list_contacts(record.late_opt_out_numbers)
+        self.kept_opt_outs = self._list_contacts(record.kept_opt_out_numbers)
         self.has_examples = bool(self._examples)
         # Without the download, the page is the only place that lists the lines.
         self._max_runs = _MAX_SHOWN_RUNS if self.has_download else None
@@ -152,7 +153,7 @@ class Preview:
             flagged=next((risk.effect for risk in self._record.risks if risk.field == key), ""),
         )
         if line.is_new and (value := self._record.settings.opt_out_values.get(key)):
-            line.opt_out_mark = value.describe(suggest_purposes(label))
+            line.opt_out_mark = value.describe(find_purposes(self._record.settings, column.headers[0]))
         if key in self._examples:
             example = Example(*self._examples[key])
             line.example_line = example.line

@@ -1,12 +1,14 @@
-"""The form that answers an import's question about its file."""
+"""The forms that answer an import's questions about its file."""
 
+from collections.abc import Sequence
 from typing import Any, Final
 
 from django import forms
 
+from exports.admin.base.purposes import PurposesField
 from exports.import_settings import Question
 from exports.imports.reading.encodings import ENCODINGS
-from exports.imports.reading.questions import ANSWERS
+from exports.imports.reading.questions import ANSWERS, NOBODY
 from exports.models.import_fields import Risk
 
 _OTHER: Final = "other"
@@ -23,6 +25,7 @@ class AnswerForm(forms.Form):
 
     def __init__(self, asked: Risk, example: bytes, **kwargs: Any) -> None:
         super().__init__(initial={"question": asked.question}, **kwargs)
+        self._code = asked.code
         self._example = example
         self._labels = ANSWERS[Question(asked.question)]
         likely = {answer: self._label(answer) for answer in asked.choices}
@@ -51,3 +54,43 @@ class AnswerForm(forms.Form):
             self.cleaned_data["answer"] = other
         else:
             self.add_error("other", "Choose the encoding that shows the letters correctly.")
+
+    def get_answers(self) -> dict[str, str]:
+        return {self._code: self.cleaned_data["answer"]}
+
+
+class OptOutForm(forms.Form):
+    """Asks whether each column leaves people out, with which value and for which purposes. It preselects nothing."""
+
+    question = forms.CharField(widget=forms.HiddenInput, strip=False)
+
+    def __init__(self, questions: Sequence[Risk], **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        self._questions = questions
+        self.initial = {"question": name_questions(questions)}
+        labels = ANSWERS[Question.OPT_OUT]
+        for index, asked in enumerate(questions):
+            values = {answer.partition(":")[0]: labels[answer] for answer in asked.choices}
+            self.fields[f"answer_{index}"] = forms.ChoiceField(
+                label=asked.summary, choices=values, help_text=asked.note, widget=forms.RadioSelect
+            )
+            self.fields[f"purposes_{index}"] = PurposesField(label="If it does, for which purposes?", required=False)
+
+    def clean(self) -> None:
+        for index in range(len(self._questions)):
+            leaves_out = self.cleaned_data.get(f"answer_{index}", NOBODY) != NOBODY
+            if leaves_out and self.cleaned_data.get(f"purposes_{index}") == []:
+                self.add_error(f"purposes_{index}", "Tick at least one purpose.")
+
+    def get_answers(self) -> dict[str, str]:
+        """Return each answer as a script would give it, by its question's code."""
+        answers = {}
+        for index, asked in enumerate(self._questions):
+            value, purposes = self.cleaned_data[f"answer_{index}"], self.cleaned_data[f"purposes_{index}"]
+            answers[asked.code] = value if value == NOBODY else f"{value}:{','.join(purposes)}"
+        return answers
+
+
+def name_questions(questions: Sequence[Risk]) -> str:
+    """Return the text by which a submitted form shows that it answers these questions."""
+    return " ".join(asked.code for asked in questions)

@@ -16,8 +16,8 @@ from exports.admin.base.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.base.views import Notice, Page
 from exports.admin.contract_text import (
     describe_column,
-    describe_condition,
     describe_counts,
+    describe_filters,
     describe_rule,
     describe_who,
 )
@@ -155,7 +155,7 @@ def _describe_content(history: History) -> dict[str, Any]:
         counts = BuildCounts.model_validate(history.file.counts)
         context.update(counts=counts, exceptions=list(describe_counts(counts, fields)))
         # The marks may have changed since the build.
-        context["conditions"] = [describe_condition(condition, fields) for condition in contract.filters]
+        context["conditions"] = describe_filters(contract, fields)
         context["opt_outs"] = [step.label for step in counts.exclusions if step.step is StepKind.OPT_OUT_FIELD]
     else:
         context["conditions"] = describe_who(contract, fields)

@@ -1,7 +1,7 @@
 """Finds the failures that sending again would not fix, and the action that does."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import date
 from enum import Enum, auto
 from functools import cache, cached_property, partial
@@ -18,7 +18,7 @@ from exports.errors import SelectionError
 from exports.files.conditions import Fields
 from exports.files.list_conditions import load_lists
 from exports.files.received import find_unwritable, writes_any_value
-from exports.files.selections import get_conditions, get_rule
+from exports.files.selections import apply_selection
 from exports.files.source import ContactQuery
 from exports.models import ContactStore, Destination, ExportJob, IdentifierList, Schedule, Selection
 from exports.queries.history import History
@@ -164,8 +164,7 @@ def _find_fault(
 
     if selection:
         try:
-            conditions = get_conditions(selection)
-            query = replace(query, conditions=conditions, numbers=selection.numbers, one_row_per=get_rule(selection))
+            query = apply_selection(query, selection)
             query.validate()
         except SelectionError:
             return _Fault.SELECTION

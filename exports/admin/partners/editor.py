@@ -19,6 +19,7 @@ from exports.actions.change_contract import propose_contract
 from exports.actions.proposed_schedules import list_changes_on_approval
 from exports.admin.base.access import authorize_preview
 from exports.admin.base.forms import ActionForm, long_text
+from exports.admin.base.purposes import NEEDS_ANSWER
 from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import reject_null_characters
 from exports.admin.conditions import check_typed_conditions
@@ -36,13 +37,14 @@ from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStep
 from exports.admin.partners.formsets import parse_header_row
 from exports.admin.partners.mailing import describe_suggestion, has_addresses, suggest_mailing
 from exports.admin.schedules.notices import warn_of_rejections
-from exports.contacts.conditions import FilterEntry
+from exports.contacts.conditions import FilterEntry, read_stored
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import ContentTerms, Contract, flatten, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
 from exports.contracts.presets import load_presets
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
+from exports.files.opt_outs import is_unanswered
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
 from exports.models import Contact
@@ -101,10 +103,11 @@ class EditorPage(PartnerPage):
             except SelectionError as error:
                 problems.append(DraftProblem(step_by_term["columns"], str(error)))
 
-        # A contract that has never had purposes can still get a new password or key without changing who is sent.
-        base = self.versions.base
-        if not terms["purposes"] and (base is None or base.purposes):
+        if not terms["purposes"] and self.versions.needs_purposes:
             problems.append(DraftProblem(step_by_term["purposes"], "Purposes: Choose at least one."))
+
+        if is_unanswered(read_stored(terms["filters"]), self.contact_fields, is_stop_file=terms["is_stop_file"]):
+            problems.append(DraftProblem(step_by_term["is_stop_file"], NEEDS_ANSWER))
 
         if "credential_id" in step_by_term:
             missing = get_connection_form(terms["kind"]).find_missing_credential(terms)
@@ -245,8 +248,8 @@ class StepView(EditorPage):
 
         # The problem may be in the columns, which does not keep the contacts from being counted.
         with suppress(ValidationError, SelectionError, OperationalError):
-            conditions_only = {"purposes": terms["purposes"], "filters": terms["filters"], "columns": [EXTERNAL_ID]}
-            query = self.get_query(make_preview_contract(conditions_only))
+            conditions_only = {name: terms[name] for name in ("purposes", "filters", "is_stop_file")}
+            query = self.get_query(make_preview_contract(conditions_only | {"columns": [EXTERNAL_ID]}))
             if not self.may_count(query.contract):
                 return context | {"withheld": WITHHELD, "count": None}
             context |= {"withheld": "", "count": query.count()}

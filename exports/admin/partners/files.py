@@ -33,6 +33,10 @@ MAX_UPLOAD_BYTES: Final = 1024 * 1024
 TOO_LARGE: Final = (
     f"This file is larger than 1 MiB. Whoever runs this installation can apply it with “{PROGRAM} apply_partner”."
 )
+COPY_NEEDS_PURPOSES: Final = (
+    "This partner's contract has no purposes, and a new partner needs them. Have them approved for this partner first, "
+    "or download it as a file, add purposes, and apply that under another name."
+)
 
 
 class DownloadFileView(PartnerPage):
@@ -139,6 +143,8 @@ class CopyPartnerView(PartnerFormPage):
             text = export_partner(self.destination)
             reason = f"Copied from {self.destination}."
             file = PartnerFile.parse(text, name=name)
+            if not file.contract.purposes:
+                raise ValidationError(COPY_NEEDS_PURPOSES)
             proposal = apply_partner_file(tenant, file, author=self.actor, reason=reason, expected_version=0)
         except PartnerFileError as error:
             raise ValidationError(error.problems) from None

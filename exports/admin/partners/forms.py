@@ -14,7 +14,7 @@ from typing import Any, ClassVar, Final, NamedTuple, cast
 from django import forms
 from django.http import HttpRequest, QueryDict
 
-from exports.admin.base.purposes import PurposesField
+from exports.admin.base.purposes import NEEDS_ANSWER, PurposesField, StopFileField
 from exports.admin.base.rows import RowFormSet
 from exports.admin.base.views import Route
 from exports.admin.conditions import ContractConditionFormSet, GroupingFormSet, make_rule_inputs, read_rule
@@ -24,7 +24,7 @@ from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet, S
 from exports.admin.partners.mailing import has_addresses
 from exports.admin.partners.widths import WidthForms, remove_width
 from exports.choices import TransportKind
-from exports.contacts.conditions import FilterEntry
+from exports.contacts.conditions import FilterEntry, read_stored
 from exports.contracts.base import Terms
 from exports.contracts.checks import list_time_zones
 from exports.contracts.connection import get_terms_class
@@ -36,6 +36,7 @@ from exports.contracts.pgp import find_key_problem, find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.files.conditions import Fields
+from exports.files.opt_outs import selects_opt_outs
 from exports.models import Destination
 
 MAX_PASTED_LENGTH: Final = 20_000
@@ -286,8 +287,9 @@ def _list_preset_choices() -> list[tuple[str, str]]:
 class SelectionStepForm(StepForm):
     column_terms = ("only_changes", "key_column", "omit_removals", "too_long")
     main_terms = ("purposes", *column_terms)
-    custom_terms = ("one_row_per",)
+    custom_terms = ("is_stop_file", "one_row_per")
 
+    is_stop_file = StopFileField()
     preset = forms.ChoiceField(choices=_list_preset_choices, required=False)
     header_row = forms.CharField(label="The partner's header row", required=False, max_length=MAX_PASTED_LENGTH)
 
@@ -300,6 +302,7 @@ class SelectionStepForm(StepForm):
         stored_conditions: Iterable[FilterEntry],
     ) -> None:
         super().__init__(data, terms=terms, contact_fields=contact_fields)
+        self._contact_fields = contact_fields
         cast("GroupingFormSet", self.formsets["filters"]).accept_stored(stored_conditions)
         key_column = self.fields["key_column"]
         key_column.widget = forms.Select(key_column.widget.attrs, choices=self._list_key_choices(contact_fields))
@@ -309,6 +312,11 @@ class SelectionStepForm(StepForm):
     @property
     def main_inputs(self) -> list[forms.BoundField]:
         return [self[name] for name in self.column_terms]
+
+    @property
+    def asks_about_stop_file(self) -> bool:
+        rows = self.formsets["filters"].rows if self.is_bound else self.terms.get("filters", [])
+        return selects_opt_outs(read_stored(rows), self._contact_fields)
 
     def _list_key_choices(self, contact_fields: Fields) -> list[tuple[str, str]]:
         choices = {"": "Choose a column"}
@@ -329,6 +337,9 @@ class SelectionStepForm(StepForm):
 
     def clean(self) -> None:
         self.terms["one_row_per"] = read_rule(self)
+        self.terms["is_stop_file"] = self.cleaned_data.get("is_stop_file") if self.asks_about_stop_file else None
+        if self.asks_about_stop_file and self.terms["is_stop_file"] is None and "preview" not in self.data:
+            self.add_error("is_stop_file", NEEDS_ANSWER)
         super().clean()
         self.terms = add_default_marker(self.terms)
 

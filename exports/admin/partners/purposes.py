@@ -12,7 +12,7 @@ from exports.admin.partners.base import destination_url
 from exports.contracts.contract import Contract
 from exports.files.conditions import Fields
 from exports.files.differences import Difference
-from exports.files.opt_outs import Application, judge_marked_fields, list_opt_out_conditions
+from exports.files.opt_outs import Application, judge_marked_fields
 from exports.models import Contact, Destination
 from exports.purposes import describe_purposes
 
@@ -21,8 +21,9 @@ MAX_LISTED_PARTNERS: Final = 20
 _APPLICATIONS: Final = {
     Application.APPLIED: "Applies. It covers {scope}.",
     Application.OTHER_PURPOSES: "Does not apply. It covers {scope}.",
-    Application.SENT: "Does not apply, because it is sent as a column. The partner must obey it.",
+    Application.SENT: "Sent as a column, which the partner must obey. Only an invalid value leaves someone out.",
     Application.SELECTED: "Does not apply, because a condition selects the opt-outs.",
+    Application.STOP_FILE: "Does not apply, because this is a stop file.",
 }
 
 
@@ -36,7 +37,7 @@ class Movement(NamedTuple):
 
 def changes_exclusions(before: Contract, after: Contract, fields: Fields) -> bool:
     """Return whether other objections or opt-out fields may apply under the new contract."""
-    applies_others = list_opt_out_conditions(before, fields) != list_opt_out_conditions(after, fields)
+    applies_others = list(judge_marked_fields(before, fields)) != list(judge_marked_fields(after, fields))
     return before.purposes != after.purposes or applies_others
 
 

@@ -13,10 +13,19 @@ from exports.contracts.drafts import find_inapplicable
 from exports.contracts.file_format import Compression, Layout
 from exports.files.conditions import Fields
 from exports.files.names import EXAMPLE_EXPORT_NAME, EXAMPLE_KEY
-from exports.files.opt_outs import list_opt_out_conditions
+from exports.files.opt_outs import list_opt_out_conditions, makes_stop_file
 from exports.models import Destination, IdentifierList, Schedule
 
-_SUMMARIZED: Final = {"purposes", "filters", "one_row_per", "columns", "order", "only_changes", "notices_to"}
+_SUMMARIZED: Final = {
+    "purposes",
+    "filters",
+    "is_stop_file",
+    "one_row_per",
+    "columns",
+    "order",
+    "only_changes",
+    "notices_to",
+}
 _FILE_NOUNS: Final = {
     Layout.CSV: ("a", "CSV file"),
     Layout.WORKBOOK: ("an", "Excel workbook"),
@@ -60,7 +69,7 @@ class Summary:
         """
         lists = IdentifierList.objects.filter(tenant_id=self.destination.tenant_id)
         entries = [*self.contract.filters, *list_opt_out_conditions(self.contract, self.fields)]
-        for entry, text in zip(entries, self.who, strict=True):
+        for entry, text in zip(entries, self.who, strict=False):  # A stop file's last line is no condition.
             names: list[str] = []
             for condition in find_list_conditions([entry]):
                 names.extend(condition.values)
@@ -68,6 +77,10 @@ class Summary:
                 yield text.removesuffix(tested.name), tested
             else:
                 yield text, None
+
+    @property
+    def is_stop_file(self) -> bool:
+        return makes_stop_file(self.contract.filters, self.fields, is_stop_file=self.contract.is_stop_file)
 
     @property
     def one_row_per(self) -> str:

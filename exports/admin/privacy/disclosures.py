@@ -13,6 +13,7 @@ from django.template.loader import render_to_string
 from django.utils import timezone
 
 from exports.admin.base.formats import render_csv
+from exports.contacts.fields import get_fields
 from exports.models import Tenant
 from exports.privacy.disclosures import Disclosure
 from exports.privacy.personal_data import PersonalData
@@ -73,7 +74,12 @@ def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -
 
 
 def download_personal_data(tenant: Tenant, data: PersonalData) -> HttpResponse:
-    disclosures = [(each, _get_badge(each)[0], _describe_purposes(each)) for each in data.disclosures]
+    fields = get_fields(tenant.id)
+    disclosures = []
+    for each in data.disclosures:
+        keys = dict.fromkeys(key for column in each.columns for key in column.field_keys)
+        labels = [fields[key].label if key in fields else key for key in keys]
+        disclosures.append((each, _get_badge(each)[0], _describe_purposes(each), labels))
     context = {"tenant": tenant, "today": timezone.localdate(), "data": data, "disclosures": disclosures}
     page = render_to_string("admin/exports/privacy/personal_data.html", context)
     return HttpResponse(page, headers={"Content-Disposition": 'attachment; filename="personal-data.html"'})

@@ -12,8 +12,9 @@ from django.utils.text import get_text_list
 
 from exports.admin.base.buttons import Style
 from exports.choices import FieldRole, FieldType, IdentifierKind, LinkState, MatchKind
-from exports.contacts.fields import get_fields, get_summary_fields
-from exports.contacts.matching.rules import ELSEWHERE, ENTERED, PERSONAL
+from exports.contacts.fields import get_summary_fields
+from exports.contacts.matching.person import ELSEWHERE, ENTERED
+from exports.contacts.matching.records import PERSONAL
 from exports.imports.reading.aliases import ALIASES, simplify
 from exports.models import Contact, ContactField, ContactImport, PrivacyRequest, RequestKind
 from exports.privacy.subjects import Match
@@ -29,8 +30,14 @@ KIND_LABELS: Final = {
 _DOUBTS: Final = {
     MatchKind.NAMESAKE: "May have moved",
     MatchKind.FORMER_EMAIL: "Once had the email address that was entered",
+    MatchKind.FORMER_PHONE: "Once had the phone number that was entered",
+    MatchKind.FORMER_ADDRESS: "Once had the name and postal address that were entered",
     MatchKind.NO_STREET: "Has the postal code that was entered, and no street",
     MatchKind.MENTION: "Has or had the email address or number in a text field, or the number without its country",
+}
+_UNLIKELY_DOUBTS: Final[Mapping[MatchKind | None, str]] = {
+    MatchKind.UNLIKELY_FORMER_PHONE: _DOUBTS[MatchKind.FORMER_PHONE],
+    MatchKind.UNLIKELY_FORMER_ADDRESS: _DOUBTS[MatchKind.FORMER_ADDRESS],
 }
 _ADDRESS_ROLES: Final = (
     FieldRole.COMPANY,
@@ -185,26 +192,8 @@ def describe_line(source: ContactImport, line: int) -> str:
 
 
 def preselect(matches: list[Match]) -> list[int]:
-    """Return the numbers of the contacts that are probably the person. Different birthdays leave that to the user."""
-    likely = [match for match in matches if match.is_likely]
-    may_be_several_people = _have_different_birthdays([match.contact for match in likely])
-
-    numbers = []
-    for match in likely:
-        is_certain = match.state is LinkState.CONFIRMED or IdentifierKind.ID in match.matched_by
-        if is_certain or not may_be_several_people:
-            numbers.append(match.contact.id)
-    return numbers
-
-
-def _have_different_birthdays(contacts: list[Contact]) -> bool:
-    if not contacts:
-        return False
-    for field in _find_birthdays(get_fields(contacts[0].tenant_id)):
-        days = {contact.get_normalized(field) for contact in contacts}
-        if len(days - {None}) > 1:
-            return True
-    return False
+    """Return the contacts to tick. Users accept what a page suggests, and the same ticks can erase or disclose."""
+    return [match.contact.id for match in matches if match.is_certain]
 
 
 def _is_by_name(match: Match) -> bool:
@@ -258,15 +247,15 @@ def _explain(match: Match, sources: Mapping[int, str]) -> Iterator[str]:
     if match.state is LinkState.REJECTED:
         yield "Someone else, as was decided for an earlier request"
     elif match.state is LinkState.FORMER:
-        yield _DOUBTS[MatchKind.FORMER_EMAIL]
+        yield _UNLIKELY_DOUBTS.get(match.basis, _DOUBTS[MatchKind.FORMER_EMAIL])
     elif match.state is LinkState.POSSIBLE and match.basis in _DOUBTS:
         yield _DOUBTS[match.basis]
     elif match.has_known_id and match.state is LinkState.POSSIBLE and IdentifierKind.ID not in same:
         yield "Has the person's ID"
 
     yield from _explain_common(same, sources)
-    if match.has_further_address:
-        yield "The email address is in a further field, and may be someone else's"
+    for field in match.found_in:
+        yield f"Found in “{field.label}”" + (", which is someone else's" if field.is_someone_elses else "")
 
     if IdentifierKind.NAME in different or IdentifierKind.POSTAL in different:
         yield f"Different {_list_kinds(different)} (or spelling)"

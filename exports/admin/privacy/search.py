@@ -36,11 +36,11 @@ from exports.admin.privacy.matches import ContactNumbersField, describe_contacts
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import list_national_numbers
 from exports.contacts.search import find_by_name, split_terms
-from exports.models import Contact, PrivacyLink, PrivacyRequest, RequestKind, Tenant
+from exports.models import Contact, ContactField, PrivacyLink, PrivacyRequest, RequestKind, Tenant
 from exports.models.audit import format_contact_numbers
 from exports.models.privacy import validate_receipt
 from exports.privacy.disclosures import find_disclosures
-from exports.privacy.personal_data import collect_personal_data
+from exports.privacy.personal_data import collect_personal_data, describe_download
 from exports.privacy.requests import Decisions, RequestIdReusedError, record_request
 from exports.privacy.subjects import (
     Match,
@@ -97,6 +97,11 @@ class ConfirmationForm(ScopeForm):
     """The IDs of the tenants, besides the selected one, in which to record the request."""
     unmatched = forms.Field(required=False, widget=forms.MultipleHiddenInput)
     """The IDs of the tenants for which the page showed no match."""
+    offered_fields = ContactNumbersField()
+    shown_fields = ContactNumbersField()
+    """The IDs of the fields that the page has offered for a download, and of those that are still ticked."""
+    same_person = forms.Field(required=False, widget=forms.MultipleHiddenInput)
+    """The IDs of the tenants whose selected contacts have always been the same person."""
     kind = forms.ChoiceField(choices=RequestKind.choices, required=False)
     reference = forms.CharField(
         label="Reference",
@@ -112,6 +117,11 @@ class ConfirmationForm(ScopeForm):
         help_text="If not today. The request is due one month later.",
     )
     confirms_erasure = forms.BooleanField(label="I understand that an erasure cannot be undone", required=False)
+
+    @property
+    def omitted_fields(self) -> set[int]:
+        data = getattr(self, "cleaned_data", {})
+        return set(data.get("offered_fields", ())) - set(data.get("shown_fields", ()))
 
     def clean(self) -> None:
         """Require the confirmation checkbox if the user requests an erasure.
@@ -213,7 +223,7 @@ class SearchView(FormPage[Any]):
         if confirmation.is_valid():
             try:
                 if not confirmation.cleaned_data["kind"]:
-                    return self._download(found, confirmation.cleaned_data["contacts"])
+                    return self._download(found, confirmation)
                 return self._record(found, confirmation.cleaned_data)
             except (SubjectError, RequestIdReusedError) as error:
                 confirmation.add_error(None, str(error))
@@ -259,9 +269,11 @@ class SearchView(FormPage[Any]):
             tenant = findings.tenant
             if findings.matches or tenant == self.home:
                 self._audit("Viewed disclosure records", tenant, findings.numbers)
-            rows = describe_matches(get_fields(tenant.id), findings.matches)
+            fields = get_fields(tenant.id)
+            rows = describe_matches(fields, findings.matches)
             disclosures = find_disclosures(tenant.id, findings.numbers, max_per_partner=MAX_LOADED)
-            sections.append({"findings": findings, "rows": rows, **get_disclosure_context(tenant.id, disclosures)})
+            section = {"findings": findings, "rows": rows, **_describe_download(fields, findings.matches)}
+            sections.append(section | get_disclosure_context(tenant.id, disclosures))
             earlier_requests += findings.earlier
 
         matched_tenants = [findings.key for findings in found if findings.matches]
@@ -280,6 +292,8 @@ class SearchView(FormPage[Any]):
             "has_national_number": bool(list_national_numbers(subject.phone)),
             "checked": self._get_selected(found, confirmation),
             "checked_tenants": checked_tenants,
+            "omitted_fields": confirmation.omitted_fields,
+            "same_person": self.request.POST.getlist("same_person"),
             "privacy_requests": earlier_requests,
         }
         if subject.name and not matched_tenants:
@@ -324,15 +338,25 @@ class SearchView(FormPage[Any]):
                 break
         return contacts[:limit]
 
-    def _download(self, found: list[Findings], contacts: list[int]) -> HttpResponse:
+    def _download(self, found: list[Findings], confirmation: ConfirmationForm) -> HttpResponse:
         require_permission(self.request, "view_contact")
+        contacts = confirmation.cleaned_data["contacts"]
         by_key = {findings.key: findings for findings in found}
         findings = by_key.get(self.request.POST.get("download", ""), found[0])
         selected = [number for number in findings.numbers if number in contacts]
         if not (selected or all(match.is_stranger for match in findings.matches)):  # It would say that we hold nothing.
-            raise SubjectError("Select the contacts that are this person, and then download their data.")
-        data = collect_personal_data(findings.tenant.id, findings.subject, selected)
-        self._audit("Downloaded personal data", findings.tenant, selected)
+            raise SubjectError(
+                "Select the contacts that are this person, and then download their data. If the person only appears "
+                "in someone else's record, select nothing, and tell them so yourself."
+            )
+        tenant = findings.tenant
+        omitted_keys = [key for key, each in get_fields(tenant.id).items() if each.id in confirmation.omitted_fields]
+        is_same_person = findings.key in confirmation.cleaned_data["same_person"]
+        data = collect_personal_data(
+            tenant.id, findings.subject, selected, omitted_keys=omitted_keys, is_same_person=is_same_person
+        )
+        detail = describe_download(data, is_same_person=is_same_person)
+        audit(self.request, "Downloaded personal data", tenant, detail=detail, tenant_id=tenant.id)
         return download_personal_data(findings.tenant, data)
 
     def _record(self, found: list[Findings], data: dict[str, Any]) -> HttpResponse:
@@ -391,6 +415,18 @@ class SearchView(FormPage[Any]):
 
     def _audit(self, action: str, tenant: Tenant, contact_ids: list[int]) -> None:
         audit(self.request, action, tenant, detail=format_contact_numbers(contact_ids), tenant_id=tenant.id)
+
+
+def _describe_download(fields: dict[str, ContactField], matches: list[Match]) -> dict[str, Any]:
+    """Return the context of the template admin/exports/privacy/download_options.html."""
+    filled = [
+        each for each in fields.values() if each.id and any(match.contact.get_original(each) for match in matches)
+    ]
+    return {
+        "own_fields": [each for each in filled if not each.is_someone_elses],
+        "others_fields": [each.label for each in filled if each.is_someone_elses],
+        "has_doubtful_history": any(match.contact.may_be_reused for match in matches),
+    }
 
 
 def _find_blocking_problem(found: list[Findings]) -> SubjectError | None:

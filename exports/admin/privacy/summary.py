@@ -58,7 +58,7 @@ def _describe_undecided(request: PrivacyRequest) -> Iterator[str]:
         yield f"{count} {pluralize(count, 'possible match is,possible matches are')} left out until you decide."
     if count := len([link for link in undecided if link.state == LinkState.FORMER]):
         verb = pluralize(count, "is,are")
-        yield f"{count} contact{pluralize(count)} that once had their email address {verb} still exported."
+        yield f"{count} contact{pluralize(count)} that once had one of their details {verb} still exported."
 
 
 def _list_notes(request: PrivacyRequest, *, has_pending_removals: bool) -> Iterator[str]:

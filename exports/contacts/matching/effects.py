@@ -21,9 +21,13 @@ def get_effects(kind: MatchKind) -> Effects:
             return Effects(leaves_out=True, names=True, erases=False)
         case MatchKind.AMBIGUOUS | MatchKind.NEAR:
             return Effects(leaves_out=True, names=False, erases=False)
-        case MatchKind.NAMESAKE | MatchKind.FORMER_EMAIL | MatchKind.NO_STREET | MatchKind.MENTION:
+        case MatchKind.NAMESAKE | MatchKind.NO_STREET | MatchKind.MENTION:
             return Effects(leaves_out=True, names=False, erases=False)
-        case MatchKind.UNLIKELY_NAMESAKE | MatchKind.UNLIKELY_FORMER_EMAIL:
+        case MatchKind.FORMER_EMAIL | MatchKind.FORMER_PHONE | MatchKind.FORMER_ADDRESS:
+            return Effects(leaves_out=True, names=False, erases=False)
+        case MatchKind.UNLIKELY_NAMESAKE:
+            return Effects(leaves_out=False, names=False, erases=False)
+        case MatchKind.UNLIKELY_FORMER_EMAIL | MatchKind.UNLIKELY_FORMER_PHONE | MatchKind.UNLIKELY_FORMER_ADDRESS:
             return Effects(leaves_out=False, names=False, erases=False)
         case _:
             assert_never(kind)

@@ -1,15 +1,30 @@
--- Purpose: Remembers the addresses that a contact drops, and when its ID passes to plainly someone else: a person with
--- another name and none of the identifiers, apart from shared ones (I16). A sample of a value's holders decides whether
--- it is shared, because a placeholder can have very many. 10 is `MIN_SHARING_NAMES`.
+-- Purpose: Remembers the details that a contact drops, whether its ID may have passed to someone else, and when it
+-- passed to plainly someone else: a person with another name and none of the identifiers, apart from shared ones (I16).
+-- A sample of a value's holders decides whether it is shared, because a placeholder can have very many. 10 is
+-- `MIN_SHARING_NAMES`.
 -- Locks: none.
 -- Role: the caller's.
 -- Returns: the new row.
 CREATE OR REPLACE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plpgsql SET enable_seqscan = off AS $$
+DECLARE
+    -- A field's new role changes the hashes, but no value.
+    has_new_values boolean := OLD.updated_at <> NEW.updated_at;
+    old_postal bigint := CASE WHEN has_new_values THEN OLD.full_name_hash # OLD.address_hash END;
 BEGIN
     NEW.former_email_hashes := ARRAY(
         SELECT unnest(OLD.former_email_hashes || OLD.email_hashes) EXCEPT SELECT unnest(NEW.email_hashes) ORDER BY 1);
-    -- A field's new role changes the hashes, but no value.
-    IF OLD.full_name_hash <> NEW.full_name_hash AND OLD.updated_at <> NEW.updated_at
+    NEW.former_phone_hashes := ARRAY(
+        SELECT unnest(OLD.former_phone_hashes || OLD.phone_hashes) EXCEPT SELECT unnest(NEW.phone_hashes) ORDER BY 1);
+    NEW.former_postal_hashes := array_remove(
+        OLD.former_postal_hashes || array_remove(ARRAY[old_postal], NULL), NEW.full_name_hash # NEW.address_hash);
+
+    IF OLD.full_name_hash IS NULL THEN
+        NEW.may_be_reused := OLD.may_be_reused OR OLD.external_id IS NULL AND NEW.external_id IS NOT NULL;
+    ELSIF has_new_values AND OLD.full_name_hash IS DISTINCT FROM NEW.full_name_hash THEN
+        NEW.may_be_reused := true;
+    END IF;
+
+    IF OLD.full_name_hash <> NEW.full_name_hash AND has_new_values
        AND (OLD.address_hash = NEW.address_hash) IS NOT TRUE THEN
         IF NOT EXISTS (
             SELECT FROM unnest(OLD.email_hashes || OLD.phone_hashes) kept (hash)

@@ -9,11 +9,11 @@ LANGUAGE sql STABLE SET enable_seqscan = off AS $$
     SELECT given.hash, given.is_entered, holders.names >= min_names,
            coalesce(CASE WHEN given.is_entered OR holders.names < min_names THEN holders.numbers END, '{}')
     FROM unnest(hashes, entered) given (hash, is_entered),
-    LATERAL (SELECT count(DISTINCT coalesce(full_name_hash, id))
-                        FILTER (WHERE external_id IS NOT NULL AND given.hash <> ALL (former_email_hashes)) AS names,
-                    array_agg(id) FILTER (WHERE given.is_entered OR given.hash <> ALL (former_email_hashes)) AS numbers
+    LATERAL (SELECT count(DISTINCT coalesce(full_name_hash, id)) FILTER (WHERE external_id IS NOT NULL AND is_held) AS names,
+                    array_agg(id) FILTER (WHERE given.is_entered OR is_held) AS numbers
              FROM public.contact_lookups lookup,
              -- OFFSET 0 forces an index lookup per contact, even while the statistics are out of date.
-             LATERAL (SELECT * FROM public.contacts WHERE id = lookup.contact_id OFFSET 0) contact
+             LATERAL (SELECT * FROM public.contacts WHERE id = lookup.contact_id OFFSET 0) contact,
+             LATERAL (SELECT given.hash <> ALL (former_email_hashes || former_phone_hashes || former_postal_hashes)) held (is_held)
              WHERE lookup.hashes @> ARRAY[given.hash]) holders
 $$;

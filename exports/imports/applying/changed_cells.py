@@ -49,6 +49,7 @@ class CellComparer:
         self._cell_indexes = [column.cell_index for column in columns]
         self._keys = [column.field.key for column in columns]
         self._is_text = [column.field.type == FieldType.TEXT for column in columns]
+        self._is_marked = [bool(column.field.opt_out_value) for column in columns]
         self._parser = ValueParser([column.field for column in columns], get_parse_options(plan.settings))
 
     def find_changes(self, row: ChangedRow, contact: StoredTexts) -> dict[int, ValueChange] | None:
@@ -59,7 +60,8 @@ class CellComparer:
             old_text = last_cells[cell_index] = contact.originals[nth]
             if row.cells[cell_index] != old_text:
                 differing.append(nth)
-        if len(differing) > MAX_CHANGED_VALUES:
+        # A new value in a marked field makes or ends a report, which only a whole row does.
+        if len(differing) > MAX_CHANGED_VALUES or any(self._is_marked[nth] for nth in differing):
             return None
         if hash_row(self._plan.join_used(last_cells), self._seed) != contact.row_hash:
             return None

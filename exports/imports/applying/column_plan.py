@@ -63,6 +63,10 @@ class ColumnPlan:
         return [column.field.key for column in self.columns]
 
     @cached_property
+    def marked_fields(self) -> list[ContactField]:
+        return [column.field for column in self.columns if column.field.opt_out_value]
+
+    @cached_property
     def alternatives(self) -> list[Column]:
         """The columns that may hold several values, or share their field with another column."""
         return [column for column in self.columns if column.type in FALLBACK_TYPES]

@@ -22,6 +22,7 @@ from exports.choices import FieldType
 from exports.contacts.changes import Change, Outcome, Saved, Stored, make_keys_seed
 from exports.contacts.fields import ContactDataError, MappingError, get_fields, is_opt_out
 from exports.contacts.matching.identifiers import get_hasher
+from exports.contacts.opt_outs import OptOutGuard
 from exports.contacts.parsing import ValueChange
 from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap, unwrap_cells
 from exports.contacts.store import BATCH_SIZE, ContactWriter, Prepared, ValueUpdate
@@ -29,6 +30,7 @@ from exports.contacts.values import describe_unreadable, is_readable, read_array
 from exports.contacts.write_log import Coverage, NewerWrites
 from exports.imports.applying.changed_cells import CellComparer, ChangedRow
 from exports.imports.applying.column_plan import ColumnPlan
+from exports.imports.applying.missing_cells import MissingCells
 from exports.imports.applying.row_hashes import HASH_BYTES, RowHashes, hash_rows
 from exports.imports.checking.checks import Checks
 from exports.imports.reading.phone_columns import join_split_phones
@@ -77,17 +79,28 @@ class Pipeline:
 
     Args:
         report: Receives the results. Its settings must be complete, and their fields must exist.
+        feed_id: The feed that reports the table's opt-outs, if it has one.
         is_full: Whether to delete the contacts that the table lacks.
         checkpoint: Called after each batch. It may raise an exception to abort the import.
     """
 
-    def __init__(self, tenant_id: UUID, table: Table, report: Report, *, is_full: bool, checkpoint: Progress) -> None:
+    def __init__(
+        self,
+        tenant_id: UUID,
+        table: Table,
+        report: Report,
+        feed_id: UUID | None,
+        *,
+        is_full: bool,
+        checkpoint: Progress,
+    ) -> None:
         self._tenant_id = tenant_id
         self._table = table
         self._plan = ColumnPlan(table, report.settings, get_fields(tenant_id))
         self._report = report
         self._is_full = is_full
-        self._seed = self._make_seed()
+        self._seed = self._make_seed(feed_id)
+        self._missing_cells = MissingCells(self._plan)
         self._comparer = CellComparer(self._plan, self._seed)
         self._checkpoint = checkpoint
         self._rows_read = 0
@@ -98,10 +111,12 @@ class Pipeline:
         self._repeats: list[int] = []  # the lines that have the ID of another row, with different values
         self._imported = BitMap64()  # the contacts that are saved or known to be unchanged
         self._unreadable = BitMap64()  # the contacts whose rows have a readable ID and an unreadable value
+        self._unchanged = BitMap64()  # the contacts whose rows have known hashes
         self._added = BitMap64()
         self._changed = BitMap64()
         self._overruled_hashes: set[bytes | None] = set()  # of the rows that were not applied in full
         self._may_omit_keys = report.settings.is_json_lines and not is_full
+        self._repeated_opt_outs: defaultdict[str, BitMap64] = defaultdict(BitMap64)  # by key, if they are not written
         self._omitted: defaultdict[str, BitMap64] = defaultdict(BitMap64)  # the contacts whose rows lack each key
 
     def scan(self, spool: IO[bytes]) -> None:
@@ -123,6 +138,7 @@ class Pipeline:
         pending: list[_Spooled] = []
         pending_size = 0
         for batch in chain(first, batches):
+            self._missing_cells.observe(batch)
             changed = self._find_changed(batch, stored)
             self._table.inspect([line for line, _, _ in changed], [record for _, _, record in changed], self._report)
             for line, row_hash, record in changed:
@@ -141,7 +157,7 @@ class Pipeline:
         self._existing = BitMap64(stored.numbers)
         self._stored_hashes = stored.hashes
 
-    def apply(self, spool: IO[bytes], writer: ContactWriter, newer: NewerWrites | None) -> None:
+    def apply(self, spool: IO[bytes], writer: ContactWriter, guard: OptOutGuard, newer: NewerWrites | None) -> None:
         """Save the rows that `scan()` wrote to `spool`, delete what a full import lacks, and run the checks.
 
         Raises:
@@ -158,18 +174,27 @@ class Pipeline:
                 remaining = self._save_changed_cells(rows, writer, checks, newer)
                 batch = self._load(remaining, unreadable_ids, writer)
                 batch = self._drop_covered(batch, newer)
+                self._keep_opt_outs(batch, rows, guard)
                 result = parser.submit(writer.prepare, list(batch.changes.values()), batch.stored)
                 if previous:
-                    self._write_batch(previous, writer, checks)
+                    self._write_batch(previous, writer, guard, checks)
                 previous = _Parsing(batch.lines, result, percent)
             if previous:
-                self._write_batch(previous, writer, checks)
+                self._write_batch(previous, writer, guard, checks)
 
         if self._repeats:
             raise MappingError(_describe_repeats(self._repeats))
         execute("SET CONSTRAINTS ALL DEFERRED", prepare=False)
         self._delete_missing(writer, newer)
+        for field in self._plan.marked_fields:
+            guard.note_repeated(field.key, self._repeated_opt_outs[field.key])
+            guard.note_unchanged(field.key, self._unchanged - self._omitted[field.key])
+        self._report.kept_opt_outs |= guard.kept
         self._report.risks += checks.find_risks(self._report, self._total, self._imported)
+
+    def get_named(self) -> BitMap64:
+        """Return the contacts that the applied table has rows for, even unreadable ones."""
+        return self._imported | self._unreadable
 
     def get_coverage(self, *, is_running_list: bool) -> Coverage:
         """Return what the applied table says about which contacts.
@@ -184,7 +209,7 @@ class Pipeline:
             values[key] = named - self._omitted[key]
         coverage = Coverage(values, self._added)
         if self._is_full:
-            coverage.everyone = self._imported | self._unreadable
+            coverage.everyone = self.get_named()
         return coverage
 
     def report_progress(self) -> None:
@@ -197,10 +222,15 @@ class Pipeline:
         for index in self._plan.code_indexes:
             self._report.joined_columns.add(self._table.header[index])
 
-    def _make_seed(self) -> int:
+    def _make_seed(self, feed_id: UUID | None) -> int:
         """Return the seed of the rows' hashes. It covers all else that decides what a row does to its contact."""
         hasher = get_hasher(self._tenant_id)
-        configuration = (self._plan.describe(is_full=self._is_full), make_keys_seed(hasher, self._plan.fields))
+        configuration: tuple[object, ...] = (
+            self._plan.describe(is_full=self._is_full),
+            make_keys_seed(hasher, self._plan.fields),
+        )
+        if marks := [(field.key, field.opt_out_value) for field in self._plan.marked_fields]:
+            configuration += (feed_id, marks)  # The same row from another feed is another report.
         return hasher.hash_id(repr(configuration)) % 2**64
 
     def _list_ids(self, batches: Iterable[Batch]) -> list[str]:
@@ -218,6 +248,7 @@ class Pipeline:
         matches = stored.match(hashes)
         unchanged = BitMap64(filter(None, matches))
         self._imported |= unchanged
+        self._unchanged |= unchanged
         self._report.counts["unchanged"] += len(unchanged)
         if with_invalid := unchanged & stored.with_invalid:
             lines = dict(zip(matches, batch.lines, strict=True))
@@ -345,7 +376,7 @@ class Pipeline:
             is_covered = newer.covers_contact(external_id, contact)
             if contact and contact.is_live:
                 keys = set(change.values if is_covered else newer.list_covered_keys(contact.number, change.values))
-                opt_out_keys = {key for key in keys if self._brings_opt_out(change, contact, key)}
+                opt_out_keys = self._find_new_opt_outs(change, contact, keys)
                 if opt_out_keys:
                     self._report.late_opt_outs.add(contact.number)
                 changes[external_id] = self._drop_values(change, contact, keys - opt_out_keys)
@@ -357,10 +388,31 @@ class Pipeline:
         lines = {external_id: batch.lines[external_id] for external_id in changes}
         return _Loaded(lines, changes, batch.stored)
 
-    def _brings_opt_out(self, change: Change, contact: Stored, key: str) -> bool:
-        """Return whether a row has an opt-out in a field, and its contact does not have it yet."""
-        field = self._plan.fields[key]
-        return is_opt_out(field, change.values[key]) and contact.normalized[field.position - 1] != field.opt_out_value
+    def _keep_opt_outs(self, batch: _Loaded, rows: Mapping[str, ChangedRow], guard: OptOutGuard) -> None:
+        """Replace the changes that would end an opt-out which this table cannot end."""
+        if not batch.stored:
+            return
+        for external_id, given in batch.changes.items():
+            contact = batch.stored.get(external_id)
+            change = self._missing_cells.keep_opt_outs(given, rows[external_id], contact)
+            if change is not given:
+                self._overruled_hashes.add(given.row_hash)
+                if contact and contact.is_live:
+                    self._report.kept_opt_outs.add(contact.number)
+            batch.changes[external_id] = guard.protect(change, contact)
+
+    def _find_new_opt_outs(self, change: Change, contact: Stored, keys: Iterable[str]) -> set[str]:
+        """Return those of `keys` in which a row has an opt-out that its contact lacks, and note the repeated ones."""
+        new_keys = set()
+        for key in keys:
+            field = self._plan.fields[key]
+            if not is_opt_out(field, change.values[key]):
+                continue
+            if contact.normalized[field.position - 1] == field.opt_out_value:
+                self._repeated_opt_outs[key].add(contact.number)
+            else:
+                new_keys.add(key)
+        return new_keys
 
     def _drop_values(self, change: Change, contact: Stored, keys: set[str]) -> Change:
         if not keys:
@@ -440,9 +492,10 @@ class Pipeline:
         limit = " in the imported columns" if self._plan.ignores_columns else ""
         self._report.skip(line, f"exact duplicate of an earlier row{limit}")
 
-    def _write_batch(self, batch: _Parsing, writer: ContactWriter, checks: Checks) -> None:
+    def _write_batch(self, batch: _Parsing, writer: ContactWriter, guard: OptOutGuard, checks: Checks) -> None:
         prepared = batch.result.result()
         results = writer.write(prepared)
+        guard.record(prepared.changes, results)
         changed, added_ids = [], []
         for line, change, saved in zip(batch.lines.values(), prepared.changes, results, strict=True):
             if saved.number is None:
@@ -497,7 +550,7 @@ class Pipeline:
     def _delete_missing(self, writer: ContactWriter, newer: NewerWrites | None) -> None:
         if not self._is_full:
             return
-        missing = self._existing - self._imported - self._unreadable
+        missing = self._existing - self.get_named()
         if newer:
             for number in newer.find_undeletable(missing):
                 missing.remove(number)
@@ -515,8 +568,10 @@ class Pipeline:
 class OptOutPipeline(Pipeline):
     """Imports only a table's opt-outs, into the contacts that exist. Its other values have been imported before."""
 
-    def __init__(self, tenant_id: UUID, table: Table, report: Report, *, checkpoint: Progress) -> None:
-        super().__init__(tenant_id, table, report, is_full=False, checkpoint=checkpoint)
+    def __init__(
+        self, tenant_id: UUID, table: Table, report: Report, feed_id: UUID | None, *, checkpoint: Progress
+    ) -> None:
+        super().__init__(tenant_id, table, report, feed_id, is_full=False, checkpoint=checkpoint)
         self._opted_out: defaultdict[str, BitMap64] = defaultdict(BitMap64)
 
     def get_coverage(self, *, is_running_list: bool) -> Coverage:  # noqa: ARG002 - it always is
@@ -544,7 +599,7 @@ class OptOutPipeline(Pipeline):
             opt_outs = {key: text for key, text in change.values.items() if is_opt_out(self._plan.fields[key], text)}
             for key in opt_outs:
                 self._opted_out[key].add(contact.number)
-            if any(self._brings_opt_out(change, contact, key) for key in opt_outs):
+            if self._find_new_opt_outs(change, contact, opt_outs):
                 changes[external_id] = Change(external_id, opt_outs)
                 self._overruled_hashes.add(change.row_hash)
                 self._report.late_opt_outs.add(contact.number)

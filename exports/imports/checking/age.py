@@ -20,7 +20,7 @@ from exports.models import (
     ImportStatus,
     ImportTarget,
 )
-from exports.models.import_fields import Risk
+from exports.models.import_fields import Risk, RiskKind
 from exports.models.imports import ContactImportQuerySet
 from exports.support.dates import format_utc
 
@@ -46,9 +46,13 @@ def check_age(record: ContactImport, report: Report) -> Iterator[Risk]:
             return
 
     if _precedes_unlogged_data(record):
-        yield Risk(f"This data is from {format_utc(record.data_time)}, and we may have newer data.", UNDO_WARNING)
+        yield Risk(
+            RiskKind.OLD_DATA,
+            f"This data is from {format_utc(record.data_time)}, and we may have newer data.",
+            UNDO_WARNING,
+        )
     elif record.file and (doubt := describe_doubt(record.file)):
-        yield Risk(doubt, UNDO_WARNING)
+        yield Risk(RiskKind.OLD_DATA, doubt, UNDO_WARNING)
 
 
 def find_safe_time(record: ContactImport) -> datetime | None:

@@ -28,7 +28,7 @@ from exports.imports.checking.age import UNDO_WARNING
 from exports.imports.mapping.field_uses import FieldUse, describe_uses, list_field_uses
 from exports.imports.reporting.report import ColumnReport, Report
 from exports.models import Contact, ContactField, PrivacyRequest, RequestKind
-from exports.models.import_fields import Effect, Risk
+from exports.models.import_fields import Effect, Risk, RiskKind
 from exports.sql import execute
 
 MIN_AFFECTED: Final = 5
@@ -210,7 +210,7 @@ class Checks:
                 "If this is a new CRM, cancel this import first. Then give the new IDs a prefix, import again, "
                 "and refill your lists of IDs. Otherwise, check that it is the right file."
             )
-            yield Risk(summary, advice)
+            yield Risk(RiskKind.OTHER_PEOPLE, summary, advice)
 
         # One reason for each field is enough.
         for key, watch in self._watches.items():
@@ -234,16 +234,16 @@ class Checks:
             if watch.earlier_dates >= MIN_EARLIER_DATES and not watch.later_dates:
                 label = watch.contact_field.label
                 summary = f"“{label}” would go back in time for {watch.earlier_dates:,} contacts, and forward for none."
-                yield Risk(summary, f"This may be old data. {UNDO_WARNING}", key, "changed")
+                yield Risk(RiskKind.OLD_DATA, summary, f"This may be old data. {UNDO_WARNING}", key, "changed")
 
     def _check_added(self, added: int, existing: int) -> Iterator[Risk]:
         # A tenant's first import adds everyone.
         if existing and added >= MIN_ADDED and 100 * added > MAX_ADDED_PERCENT * existing:
             summary = f"This import would add {added:,} contacts to the present {existing:,}."
-            yield Risk(summary, "Have the IDs changed?")
+            yield Risk(RiskKind.ADDITIONS, summary, "Have the IDs changed?")
         elif self._has_respelled_ids():
             summary = "Some new IDs differ from known ones only in notation, such as leading zeros."
-            yield Risk(summary, "Are they the same contacts?")
+            yield Risk(RiskKind.ADDITIONS, summary, "Are they the same contacts?")
 
     def _has_respelled_ids(self) -> bool:
         """Return whether any of the first added IDs was known before in another notation, if only as deleted."""
@@ -276,7 +276,7 @@ class Checks:
             verb = "become invalid"
         main_effect: Effect = "emptied" if emptied >= lost / 2 else "invalid"
         summary = f"“{watch.contact_field.label}” would {verb} for {contacts}."
-        return Risk(summary, describe_uses(watch.uses), watch.contact_field.key, main_effect)
+        return Risk(RiskKind.CHANGED_VALUES, summary, describe_uses(watch.uses), watch.contact_field.key, main_effect)
 
     def _check_identity(self, watch: _Watch) -> Risk | None:
         if not _is_identity(watch.contact_field):
@@ -291,7 +291,13 @@ class Checks:
             summary = f"{watch.slipped:,} contacts would get the “{label}” that a nearby row had."
         else:
             return None
-        return Risk(summary, "The IDs or the columns may be mixed up.", watch.contact_field.key, "changed")
+        return Risk(
+            RiskKind.OTHER_PEOPLE,
+            summary,
+            "The IDs or the columns may be mixed up.",
+            watch.contact_field.key,
+            "changed",
+        )
 
     def _check_conditions(self, watch: _Watch) -> Risk | None:
         for shift in watch.conditions.values():
@@ -303,7 +309,7 @@ class Checks:
             else:
                 continue
             summary = f"“{watch.contact_field.label}” would change so that {effect}."
-            return Risk(summary, describe_uses(watch.uses), watch.contact_field.key, "changed")
+            return Risk(RiskKind.CHANGED_VALUES, summary, describe_uses(watch.uses), watch.contact_field.key, "changed")
         return None
 
     def _count_if_many(self, shift: _Shift, percent: int) -> int | None:
@@ -342,9 +348,9 @@ def _check_deleted(report: Report, existing: int) -> Iterator[Risk]:
         return
     summary = f"This import would delete {deleted:,} of {existing:,} contacts"
     if report.counts["unreadable"]:
-        yield Risk(f"{summary}, which may be in its unreadable rows.")
+        yield Risk(RiskKind.DELETIONS, f"{summary}, which may be in its unreadable rows.")
     elif 100 * deleted > MAX_DELETED_PERCENT * existing:
-        yield Risk(f"{summary}, more than {MAX_DELETED_PERCENT}%.")
+        yield Risk(RiskKind.DELETIONS, f"{summary}, more than {MAX_DELETED_PERCENT}%.")
 
 
 def _observe_dates(watch: _Watch, changes: Counter[ValueChange]) -> None:

@@ -6,7 +6,7 @@ from typing import Final
 from exports.choices import DateOrder
 from exports.contacts.normalization import normalize_date
 from exports.import_settings import Question
-from exports.imports.reading.questions import KEEP, QuestionError
+from exports.imports.reading.questions import KEEP, QuestionError, make_question
 from exports.imports.reading.tables import Table
 
 OPPOSITES: Final = {DateOrder.DMY: DateOrder.MDY, DateOrder.MDY: DateOrder.DMY}
@@ -30,7 +30,7 @@ def find_refutation(
         return None
     summary = f"Dates are read {_NAMES[order]}, but line {refuting_line:,} has one that can only be {_NAMES[opposite]}."
     note = f"No date in this file can only be {_NAMES[order]}. In the wrong order, 4 March becomes 3 April."
-    return QuestionError(Question.DATE_ORDER, summary, note, choices=(opposite.value, KEEP))
+    return QuestionError(make_question(Question.DATE_ORDER, summary, note, choices=(opposite.value, KEEP)))
 
 
 def _read_cells(table: Table, headers: list[str], on_batch: Callable[[], None]) -> Iterator[tuple[int, str]]:

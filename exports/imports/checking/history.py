@@ -16,7 +16,7 @@ from django.utils import timezone
 
 from exports.imports.reporting.report import Report
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus
-from exports.models.import_fields import Risk
+from exports.models.import_fields import Risk, RiskKind
 from exports.models.imports import ContactImportQuerySet, StallCause
 
 MAX_CLOCK_SKEW: Final = timedelta(minutes=5)
@@ -66,7 +66,7 @@ def check_deletions(record: ContactImport, report: Report) -> Iterator[Risk]:
     if deleted / existing > _get_deletion_limit(record):
         things = "entries" if record.target_list_id else "contacts"
         summary = f"This import would delete {deleted:,} of {existing:,} {things}, which is unusual for its source."
-        yield Risk(summary, "Is the file complete?")
+        yield Risk(RiskKind.DELETIONS, summary, "Is the file complete?")
 
 
 def _get_deletion_limit(record: ContactImport) -> float:

@@ -8,24 +8,25 @@ from itertools import chain
 
 from exports.contacts.fields import get_fields
 from exports.import_settings import ImportSettings
-from exports.imports.earlier_mappings import MappingHistory
+from exports.imports.feeds.headers import fold_name, fold_names
+from exports.imports.feeds.matching import FeedMatch
 from exports.imports.mapping.field_uses import FieldUse, describe_uses, group_field_uses
-from exports.models import ContactField, ContactImport, ImportMode
-from exports.models.import_fields import Risk
+from exports.models import ContactField, Feed, ImportMode
+from exports.models.import_fields import Risk, RiskKind
 
 
-def check_missing_columns(history: MappingHistory, settings: ImportSettings) -> Risk | None:
-    """Return a risk if an import with the resolved `settings` lacks columns that it is expected to have."""
-    record = history.record
-    previous = _find_previous_import(history)
+def check_missing_columns(match: FeedMatch, settings: ImportSettings) -> Risk | None:
+    """Return a risk if an import with the resolved `settings` does not fill the fields that it is expected to."""
+    record = match.record
+    previous = _find_previous_feed(match)
     if previous is None:
         return None
 
     before = previous.settings
-    ignored = record.settings.columns
+    ignored = fold_names(record.settings.columns)
     fields = get_fields(record.tenant_id)
     lost = fields.keys() - settings.columns.values()
-    missing = [name for name, key in before.columns.items() if key in lost and name not in ignored]
+    missing = [name for name, key in before.columns.items() if key in lost and fold_name(name) not in ignored]
     if record.sync_id and not record.needs_review and before.id_column != settings.id_column:
         missing.append(str(before.id_column))
     if not missing:
@@ -33,29 +34,29 @@ def check_missing_columns(history: MappingHistory, settings: ImportSettings) -> 
 
     frozen_keys = lost & {before.columns.get(name) for name in missing}
     uses = {key: of_field for key, of_field in group_field_uses(record.tenant_id).items() if key in frozen_keys}
-    if not record.sync_id and set(missing) <= set(history.header):
-        summary = f"These columns are no longer mapped as in the previous full import: {', '.join(missing)}."
-        repair = (
-            "Upload this file in the console, with the same mode. "
-            "Unless another source fills these fields, choose “Change mapping” there, and map the columns again."
-        )
-        advice = f"{describe_uses(list(chain(*uses.values())), 'them')} {repair}".strip()
-        return Risk(summary, f"Their fields would keep their old values. {advice}")
-    summary = f"Columns of the previous import are missing: {', '.join(missing)}."
-    return Risk(summary, f"Their fields will keep their old values. {_advise_on_missing_columns(uses, fields)}")
+    absent = [name for name in missing if name not in match.header]
+    if previous != match.feed and not absent:
+        summary = f"These columns are not mapped as in the feed “{previous}”: {', '.join(missing)}."
+        advice = f"{describe_uses(list(chain(*uses.values())), 'them')} Choose that feed, or map the columns.".strip()
+        return Risk(RiskKind.UNKNOWN_COLUMN, summary, f"Their fields would keep their old values. {advice}")
+    summary = f"Columns of the previous import are missing: {', '.join(absent or missing)}."
+    note = f"Their fields will keep their old values. {_advise_on_missing_columns(uses, fields)}"
+    if match.is_new:
+        note += f" If the file has the same source, choose the feed “{previous}”."
+    return Risk(RiskKind.MISSING_COLUMNS, summary, note)
 
 
-def _find_previous_import(history: MappingHistory) -> ContactImport | None:
-    """Return the import whose fields this one is expected to fill, if there is one."""
-    record = history.record
+def _find_previous_feed(match: FeedMatch) -> Feed | None:
+    """Return the feed whose fields this import is expected to fill, if there is one."""
+    record = match.record
     if record.sync_id:
-        return next(iter(history.imports), None)
-    if record.mode == ImportMode.FULL and history.last_full_import:
-        return history.last_full_import
+        return match.stored_feed
+    full = {feed.last_full_at: feed for feed in (*match.others, match.feed) if feed.last_full_at and not feed.sync_id}
+    if record.mode == ImportMode.FULL and full:
+        return full[max(full)]
     if not record.needs_review:  # An unattended merge may update only some of the fields.
         return None
-    # For a new header, `closest` prefers an import that misses nothing, which would hide a renamed column.
-    return history.closest if history.same_header else history.find_largest_overlap()
+    return match.template or match.feed
 
 
 def _advise_on_missing_columns(uses: Mapping[str, Sequence[FieldUse]], fields: Mapping[str, ContactField]) -> str:

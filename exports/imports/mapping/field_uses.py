@@ -10,7 +10,7 @@ from exports.contacts.fields import get_fields
 from exports.contracts.versions import read_contract
 from exports.files.opt_outs import list_opt_out_conditions
 from exports.files.selections import list_valid_conditions
-from exports.models import ContactField, Destination, Schedule
+from exports.models import Destination, Schedule
 
 
 class FieldUse(NamedTuple):
@@ -44,9 +44,10 @@ def group_field_uses(tenant_id: UUID) -> defaultdict[str, list[FieldUse]]:
     return uses
 
 
-def may_hold_opt_outs(field: ContactField, uses: Collection[FieldUse]) -> bool:
-    """Return whether a field is marked as an opt-out, or is tested by a condition, as one of its `uses`."""
-    return bool(field.opt_out_value or uses)
+def find_guarded_keys(tenant_id: UUID) -> set[str]:
+    """Return the keys of the fields that decide who is sent: the marked ones, and those that a condition tests."""
+    marked = {key for key, field in get_fields(tenant_id).items() if field.opt_out_value}
+    return marked | {use.condition.field for use in list_field_uses(tenant_id)}
 
 
 def describe_uses(uses: Collection[FieldUse], subject: str = "this field") -> str:

@@ -1,6 +1,6 @@
 """Reads the label of a yes/no field: which value is an opt-out, and which purposes it covers.
 
-All results are suggestions, which a user reviews in an import's mapping, on the field's page or in a contract.
+An import marks a refusal without asking anyone, so only plain labels belong here. `refusal_hints` finds the others.
 """
 
 import re
@@ -28,6 +28,12 @@ _LABELS: Final = {
     OptOutValue.YES: re.compile(f"{_NEUTRAL}({_REFUSAL}){_NEUTRAL}c?"),
     OptOutValue.NO: re.compile(f"{_NEUTRAL}({_CONSENT}){_NEUTRAL}c?"),
 }
+_NAMESPACE: Final = re.compile(r"^(hs_|[a-z][a-z0-9]*(_[a-z0-9]+)?__(?=.+__c$))")
+"""The prefix of a property of HubSpot, or of a field of a Salesforce package."""
+_FILLER: Final = re.compile(f"(?P<channel>{_CHANNEL})(by|via)(?={_CHANNEL})")
+"""Elsewhere these words say who refused or how, as in "Unsubscribed by" and "Opted out by phone"."""
+_OTHER_NO: Final = re.compile(r"(?<![a-z])no ?[.:#°]|^[\W_]*no[\W_]*((tele)?phone|fax)[\W_]*$|has[\W_]?no(?!t)")
+"""A "no" that may stand for "number", or say that something is missing."""
 
 _FORBIDS_MAIL: Final = re.compile(
     r"(^no|donot|dont|block|stop|suppress)(direct|postal)?(mail|post|contact|solicit)"
@@ -57,7 +63,7 @@ _EXCLUSIVE: Final = re.compile(
 )
 """A label such as "Email only" names one channel in order to forbid all others."""
 _CONJUNCTION: Final = re.compile(r"[,/&+]|\b(?:and|n?or|und|oder|et|ou)\b")
-_CAMEL_CASE: Final = re.compile(r"(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
+CAMEL_CASE: Final = re.compile(r"(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
 
 
 def suggest_opt_out_value(label: str) -> OptOutValue | None:
@@ -66,8 +72,15 @@ def suggest_opt_out_value(label: str) -> OptOutValue | None:
     The wrong value would let old consents undo newer withdrawals, and one word can reverse a label, as in "Consent
     revoked".
     """
+    # Folding would turn "Nº" and "№" into a plain "no".
+    text = _NAMESPACE.sub("", fold(label.replace("º", "o.").replace("№", "no.")).strip())
+    if _OTHER_NO.search(text):
+        return None
+    # Any other information may be a missing one, as in "No contact information".
+    text = simplify(text).replace("marketinginformation", "marketing")
+    text = _FILLER.sub(r"\g<channel>", text)
     for value, pattern in _LABELS.items():
-        if pattern.fullmatch(simplify(label)):
+        if pattern.fullmatch(text):
             return value
     return None
 
@@ -91,7 +104,7 @@ def suggest_purposes(label: str) -> list[str]:
 
     Service is never suggested: nobody should lose their cover or pay by a guess.
     """
-    text = fold(_CAMEL_CASE.sub(" ", label)).replace("_", " ")
+    text = fold(CAMEL_CASE.sub(" ", label)).replace("_", " ")
     text = re.sub(r"\be\W?mail", "email", text)
     text = re.sub(r"(do ?not|direct|postal) ?mail", " post", text)
     alternatives = filter(None, (re.findall(r"[^\W\d]+", part) for part in _CONJUNCTION.split(text)))

@@ -8,11 +8,8 @@ import re
 from collections.abc import Iterable
 from typing import Final
 
-from exports.contacts.phones import MAX_DIGITS
+from exports.contacts.phones import MAX_DIGITS, PhoneLength, count_digits, has_phone_length
 from exports.imports.reading.aliases import simplify
-
-MIN_DIGITS: Final = 10
-"""One more than a ZIP+4 code has."""
 
 _NOTATIONS: Final = re.compile(
     r"""
@@ -42,6 +39,6 @@ def may_hold_phones(header: str, values: Iterable[str]) -> bool:
 
 def _is_written_like_phone(text: str) -> bool:
     text = _EXTENSION.sub("", text)
-    has_length = MIN_DIGITS <= sum(map(str.isdigit, text)) <= MAX_DIGITS
+    has_length = has_phone_length(text, PhoneLength.IN_UNKNOWN_COLUMN) and count_digits(text) <= MAX_DIGITS
     # Some CRMs put an apostrophe before a plus sign, so that a spreadsheet sees no formula.
     return has_length and _NOTATIONS.fullmatch(text.strip("' ")) is not None

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from itertools import chain
 from typing import Final
 
-from exports.choices import DateOrder, FieldType
+from exports.choices import DateOrder, FieldType, OptOutValue
 from exports.contacts.currencies import split_currency, suggest_currency
 from exports.contacts.field_types import normalize
 from exports.contacts.normalization import (
@@ -26,6 +26,7 @@ from exports.imports.mapping.headers import (
     make_key,
     suggest_roles,
 )
+from exports.imports.mapping.opt_out_labels import suggest_opt_out_value
 from exports.imports.reading.aliases import KNOWN_HEADERS, simplify
 from exports.models import ContactField
 
@@ -64,7 +65,10 @@ def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dic
         values = [row[index] for row in sample if row[index] not in empty]
         if not all(map(normalize_boolean, values)) and "true" not in map(str.lower, values):
             values = [value for value in values if value not in FALSE_MARKERS]
-        types[name] = _suggest_type(name, values, has_role=name in roles)
+        if not values and suggest_opt_out_value(name) is OptOutValue.YES:  # Few people opt out, so it may start empty.
+            types[name] = FieldType.BOOLEAN
+        else:
+            types[name] = _suggest_type(name, values, has_role=name in roles)
     return types
 
 

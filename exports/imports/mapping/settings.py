@@ -1,12 +1,13 @@
 """Maps the columns of an imported file to contact fields.
 
-The import's explicit settings are applied first, then the column mappings saved by earlier imports.
+The import's explicit settings are applied first, then the mapping of its feed.
 Any remaining columns are matched to fields by their header names.
 """
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from typing import Final
+from typing import Final, NamedTuple
+from uuid import UUID
 
 from exports.choices import FieldType
 from exports.contacts.fields import EXTERNAL_ID, MAX_FIELDS, ContactDataError, get_fields, get_roles
@@ -22,13 +23,13 @@ from exports.import_settings import (
     ImportSettings,
     UnknownColumns,
 )
-from exports.imports.earlier_mappings import MappingHistory, find_defaults
 from exports.imports.mapping.headers import find_id_column, match_headers
 from exports.imports.mapping.new_fields import (
     describe_surplus,
     find_surplus_columns,
     with_new_fields,
 )
+from exports.imports.mapping.refusals import settle_refusals
 from exports.imports.mapping.samples import (
     CALLING_CODE,
     list_numbers,
@@ -39,33 +40,44 @@ from exports.imports.reading.aliases import simplify
 from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.tables import Table
 from exports.models import ContactField
+from exports.models.import_fields import Risk
 
 FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
 """The types of contact field that can be imported from several columns. The first non-empty value is used."""
 
 
-def suggest_settings(history: MappingHistory, sample: Sequence[Sequence[str]]) -> ImportSettings:
+class MappingInput(NamedTuple):
+    """A file's header and first rows, with the settings that its import was given and those that it inherits."""
+
+    tenant_id: UUID
+    header: Sequence[str]
+    sample: Sequence[Sequence[str]]
+    given: ImportSettings
+    inherited: ImportSettings
+
+
+class Resolved(NamedTuple):
+    """An import's complete settings, which hold only once `questions` have been answered."""
+
+    settings: ImportSettings
+    questions: list[Risk]
+
+
+def suggest_settings(source: MappingInput) -> ImportSettings:
     """Return the import's settings, with suggested values for any that are missing.
 
-    The suggestions are based on its header, its first rows and earlier imports. If a column matches no contact field,
-    it is left out of the `columns` setting.
+    If a column matches no contact field, it is left out of the `columns` setting.
 
     Raises:
         ContactDataError: The import's settings refer to a column that is not in its header.
     """
-    header = history.header
-    given = history.record.settings
-    fields = get_fields(history.record.tenant_id)
-    remembered = find_defaults(history)
-
-    inherited_columns = remembered.columns
-    if not history.same_header and not (history.record.sync_id and history.imports):
-        inherited_columns = _follow_roles(header, fields, inherited_columns)
+    tenant_id, header, sample, given, remembered = source
+    fields = get_fields(tenant_id)
     no_countries = dict.fromkeys(_find_calling_codes(header, sample), "")
-    columns = _suggest_columns(header, fields, given, no_countries | inherited_columns)
+    columns = _suggest_columns(header, fields, given, no_countries | remembered.columns)
     if given.id_column:
         id_column: str | None = _find_column(given.id_column, header, columns)
-    elif remembered.id_column:
+    elif remembered.id_column in header:
         id_column = remembered.id_column
     else:
         id_column = find_id_column(header)
@@ -91,7 +103,7 @@ def _find_calling_codes(header: Sequence[str], sample: Sequence[Sequence[str]]) 
     return found
 
 
-def _follow_roles(
+def follow_roles(
     header: Sequence[str], fields: Mapping[str, ContactField], columns: Mapping[str, str]
 ) -> dict[str, str]:
     """Return an earlier mapping without the columns whose role has since moved to a field that would get no column."""
@@ -119,50 +131,54 @@ def _suggest_columns(
     return match_headers(header, fields, inherited | chosen)
 
 
-def resolve_settings(history: MappingHistory, table: Table) -> ImportSettings:
-    """Complete and validate an import's column mapping, and return the resulting import settings.
-
-    The mapping assigns the columns of `table` to contact fields.
+def resolve_settings(source: MappingInput, table: Table, *, is_reviewed: bool) -> Resolved:
+    """Complete and validate the mapping of the columns of `table` to contact fields.
 
     Raises:
         ContactDataError: The column mapping is incomplete or inconsistent.
     """
-    record = history.record
-    settings = suggest_settings(history, table.sample)
+    settings = suggest_settings(source)
     if settings.id_column is None:
         # Do not quote the header row: if the file has none, that row contains a contact's values.
         cause = "The file has one column. " if len(table.header) == 1 else ""
         raise ContactDataError(
-            f"{cause}No ID column was found. Name a column external_id, or specify the ID column. "
+            f"{cause}No ID column was found. Name a column external_id, specify the ID column, or name the feed. "
             "A list without IDs can use its email column."
         )
 
-    fields = get_fields(record.tenant_id)
-    second_emails = find_second_emails(history, table.sample, settings)
+    fields = get_fields(source.tenant_id)
+    second_emails = find_second_emails(source, settings)
     if len({*fields, *settings.field_types}) + len(second_emails) <= MAX_FIELDS:
         settings = with_new_fields(settings, dict.fromkeys(second_emails, FieldType.EMAIL), fields)
-    unknown = [name for name in table.header if name not in settings.columns and name != settings.id_column]
-    if unknown and settings.unknown_columns is UnknownColumns.REJECT:
-        raise ContactDataError(f"Unknown columns: {', '.join(unknown)}. Add them as fields, map them or ignore them.")
+    if settings.unknown_columns is UnknownColumns.REJECT:
+        _reject_unknown_columns(table, settings)
+    settings, questions = settle_refusals(table.header, table.sample, settings, fields, is_reviewed=is_reviewed)
     if settings.unknown_columns is UnknownColumns.ADD:
-        settings = _add_unknown_columns(table, unknown, settings, fields)
+        settings = _add_unknown_columns(table, settings, fields)
     validate_columns(settings, fields)
-    if not record.settings.decimal_separator:
+    if not source.given.decimal_separator:
         settings = settings.replace(decimal_separator=_detect_decimal_separator(table, settings, fields))
 
     # Save which of several columns for one field is preferred, in case a later file reorders them.
     uses = Counter(filter(None, settings.columns.values()))
     shared = [name for name in table.header if uses[settings.columns.get(name, "")] > 1]
-    return settings.replace(column_order=settings.sort_columns(shared))
+    return Resolved(settings.replace(column_order=settings.sort_columns(shared)), questions)
 
 
-def find_second_emails(history: MappingHistory, sample: Sequence[Sequence[str]], settings: ImportSettings) -> list[str]:
+def _reject_unknown_columns(table: Table, settings: ImportSettings) -> None:
+    known = settings.known_columns.union(settings.opt_out_answers)
+    if unknown := [name for name in table.header if name not in known]:
+        advice = "Add them as fields, map them, ignore them, or name a feed that knows them."
+        raise ContactDataError(f"Unknown columns: {', '.join(unknown)}. {advice}")
+
+
+def find_second_emails(source: MappingInput, settings: ImportSettings) -> list[str]:
     """Return the email columns that need a field of their own, because a field stores one address for each contact.
 
     They are suggested for the same field as an earlier column, and a row has different addresses in the two.
     """
-    header = history.header
-    chosen = set(map(simplify, {*history.record.settings.columns, *find_defaults(history).columns}))
+    header, sample = source.header, source.sample
+    chosen = set(map(simplify, {*source.given.columns, *source.inherited.columns}))
     names = sorted(
         (name for name in header if settings.columns.get(name)), key=lambda name: simplify(name) not in chosen
     )
@@ -185,9 +201,9 @@ def get_parse_options(settings: ImportSettings) -> ParseOptions:
     return ParseOptions(**settings.model_dump(include=set(PARSE_SETTINGS), exclude_none=True))
 
 
-def _add_unknown_columns(
-    table: Table, unknown: Sequence[str], settings: ImportSettings, fields: Mapping[str, ContactField]
-) -> ImportSettings:
+def _add_unknown_columns(table: Table, settings: ImportSettings, fields: Mapping[str, ContactField]) -> ImportSettings:
+    known = settings.known_columns
+    unknown = [name for name in table.header if name not in known]
     types = suggest_types(table.header, table.sample)
     new_types = {name: types[name] for name in unknown}
     if surplus := find_surplus_columns(table.header, table.sample, new_types, [*fields, *settings.field_types]):
@@ -207,33 +223,6 @@ def _detect_decimal_separator(table: Table, settings: ImportSettings, fields: Ma
     if not separator and any(map(is_ambiguous_number, numbers)):
         table.notes.append("Numbers such as 1.000 or 1,000 are invalid until you choose the decimal separator.")
     return separator
-
-
-def find_guessed_columns(history: MappingHistory, settings: ImportSettings) -> dict[str, str]:
-    """Return the field key of each column that an unattended import maps although nobody has chosen that.
-
-    `settings` are the resolved ones. The first import of a source has no mapping to change, so it guesses freely.
-    """
-    if history.record.needs_review or not history.imports:
-        return {}
-    given = history.record.settings
-    chosen_names = set(map(simplify, given.columns))
-    mappings = [earlier.settings for earlier in history.imports]
-
-    guessed = {}
-    for name, key in settings.columns.items():
-        is_new_field = key in settings.field_types
-        if not key or is_new_field or simplify(name) in chosen_names:
-            continue
-        # A header that is a field's key means the same in every file. Any other depends on the kind of file.
-        precedents = mappings if name == key else [history.inherited]
-        if not any(earlier.columns.get(name) == key for earlier in precedents):
-            guessed[name] = key
-
-    known_id_columns = {earlier.id_column for earlier in mappings} | {"id", EXTERNAL_ID}
-    if not given.id_column and settings.id_column not in known_id_columns:
-        guessed[str(settings.id_column)] = EXTERNAL_ID
-    return guessed
 
 
 def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField]) -> None:

@@ -15,7 +15,7 @@ import chardet
 from exports.contacts.values import MAX_LINE_LENGTH
 from exports.import_settings import Question
 from exports.imports.reading.encodings import DETECTABLE, ENCODINGS, find_encoding
-from exports.imports.reading.questions import Answers, QuestionError
+from exports.imports.reading.questions import Answers, QuestionError, make_question
 
 WESTERN: Final = "windows-1252"
 
@@ -114,7 +114,7 @@ def _ask_unless_western(sample: bytes) -> None:
     summary = "The file does not say which encoding it has, and its letters depend on that."
     note = f"It may be {WESTERN} ({ENCODINGS[WESTERN]}), {likeliest} ({ENCODINGS[likeliest]}), or a rarer one."
     example = _choose_example(sample, likeliest)
-    raise QuestionError(Question.ENCODING, summary, note, choices=(WESTERN, likeliest), example=example)
+    raise QuestionError(make_question(Question.ENCODING, summary, note, choices=(WESTERN, likeliest)), example=example)
 
 
 def _choose_example(sample: bytes, encoding: str) -> bytes:

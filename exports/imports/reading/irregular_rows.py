@@ -1,9 +1,11 @@
 """Fits the rows of a file to its header, where that needs no guess about the column that a value belongs to."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import repeat
 from typing import Final, Protocol
+
+from pyroaring import BitMap
 
 from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_LINE_LENGTH
@@ -67,6 +69,7 @@ class RowRepair:
         exact = [cells for cells in complete if len(cells) == width]
         self._has_surplus_delimiters = 2 * len(exact) < len(complete) or all(cells[-1] for cells in exact)
 
+        self.short_rows: defaultdict[int, BitMap] = defaultdict(BitMap)
         self._previous_width = width
         self._counts: Counter[str] = Counter()
         self._first_lines: dict[str, int] = {}
@@ -151,6 +154,7 @@ class RowRepair:
         elif len(cells) < self._width and self._get_id_shape(cells) in self._id_shapes:
             result.append(line, fitted)
             self._count(_SHORT, line)
+            self.short_rows[len(cells)].add(line)
         else:
             # An unquoted line break splits a row into two short ones, of which the second has no real ID.
             is_second_half = len(cells) > 1 and self._previous_width + len(cells) == self._width + 1

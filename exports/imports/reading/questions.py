@@ -5,22 +5,27 @@ is in its settings. A confirmation is no answer, because it does not say which r
 """
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final
 
 from xxhash import xxh3_64_intdigest
 
-from exports.choices import DateOrder
+from exports.choices import DateOrder, OptOutValue
 from exports.contacts.fields import ContactDataError
-from exports.import_settings import ImportSettings, Question
+from exports.import_settings import ImportSettings, OptOutAnswer, Question
 from exports.imports.reading.encodings import ENCODINGS
-from exports.models.import_fields import Risk
+from exports.models.import_fields import Risk, RiskKind
+from exports.purposes import ALL_MARKETING, PURPOSE_NAMES, parse_purposes
 
 READ: Final = "read"
 SKIP: Final = "skip"
 ROWS: Final = "rows"
 CELL: Final = "cell"
 KEEP: Final = "keep"
+YES_LEAVES_OUT: Final = f"yes:{ALL_MARKETING}"
+NO_LEAVES_OUT: Final = f"no:{ALL_MARKETING}"
+NOBODY: Final = "none"
 UNASKED: Final = "unasked"
 """Stands for the answer of a stored import that left something out without asking. No later file inherits it."""
 _DIGESTS: Final = 2**63
@@ -38,24 +43,35 @@ ANSWERS: Final[Mapping[Question, Mapping[str, str]]] = {
         DateOrder.MDY: "Read this file and later ones month first",
         KEEP: "Keep the date format, and treat those dates as invalid",
     },
+    Question.OPT_OUT: {
+        YES_LEAVES_OUT: "“Yes” leaves a person out",
+        NO_LEAVES_OUT: "“No” or an empty cell leaves a person out",
+        NOBODY: "It leaves nobody out",
+    },
 }
-"""The label of each possible answer to each question."""
+"""The label of each possible answer to each question. One about an opt-out can name other purposes."""
+QUESTION_CODES: Final = [f"{each}:COLUMN" if each is Question.OPT_OUT else each.value for each in Question]
 
 
 class QuestionError(ContactDataError):
-    """A file cannot be read without an answer.
+    """A file cannot be read without the answers to these results of `make_question()`.
 
     Args:
-        choices: The likely answers, if not all are.
         example: Words that the answers read differently. They are contact data, and are kept only as long as the file.
     """
 
-    def __init__(
-        self, question: Question, summary: str, note: str, *, choices: Sequence[str] = (), example: bytes = b""
-    ) -> None:
-        self.risk = Risk(summary, note, question=question, choices=tuple(choices or ANSWERS[question]))
+    def __init__(self, *questions: Risk, example: bytes = b"") -> None:
+        self.questions = list(questions)
         self.example = example
-        super().__init__(str(self.risk))
+        super().__init__(" ".join(map(str, questions)))
+
+
+def make_question(
+    question: Question, summary: str, note: str, *, choices: Sequence[str] = (), column: str = ""
+) -> Risk:
+    """`choices` are the likely answers, if not all are."""
+    likely = tuple(choices or ANSWERS[question])
+    return Risk(RiskKind.QUESTION, summary, note, question=question, column=column, choices=likely)
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,11 +122,34 @@ class Answers:
         return bool(self.use(question)) and (question in self.given or is_same)
 
 
-def add_answer(settings: ImportSettings, question: Question, answer: str) -> ImportSettings:
-    """Return the settings with an answer, or raise ContactDataError if it is not a possible one."""
+def add_answer(settings: ImportSettings, code: str, answer: str) -> ImportSettings:
+    """Return the settings with an answer to the question whose `Risk.code` is given.
+
+    Raises:
+        ContactDataError: There is no such question, or no such answer to it.
+    """
+    name, _, column = code.partition(":")
+    if name not in list(Question) or bool(column) != (name == Question.OPT_OUT) or not column.isprintable():
+        raise ContactDataError(f"The questions are: {', '.join(QUESTION_CODES)}.")
+    question = Question(name)
+    if question is Question.OPT_OUT:
+        return settings.replace(opt_out_answers=settings.opt_out_answers | {column: read_opt_out_answer(answer)})
     if answer not in ANSWERS[question]:
         raise ContactDataError(f"The answers to {question} are: {', '.join(ANSWERS[question])}.")
     if question is Question.DATE_ORDER and answer != KEEP:
         # Later files inherit the order with the mapping. If one of them refutes it, that is a new question.
         return settings.replace(date_order=answer)
     return settings.replace(answers=settings.answers | {question: answer})
+
+
+def read_opt_out_answer(text: str) -> OptOutAnswer:
+    """Read `none`, or a value with its purposes, such as `yes:marketing_post,marketing_phone`."""
+    if text == NOBODY:
+        return OptOutAnswer()
+    value, _, purposes = text.partition(":")
+    with suppress(KeyError, ValueError):
+        return OptOutAnswer(value=OptOutValue[value.upper()], purposes=parse_purposes(purposes))
+    raise ContactDataError(
+        f"The answers to {Question.OPT_OUT} are {NOBODY}, or yes or no with the purposes, as in {YES_LEAVES_OUT}. "
+        f"Separate several of these with commas: {', '.join(PURPOSE_NAMES)}."
+    )

@@ -17,7 +17,7 @@ from exports.contacts.values import (
 )
 from exports.files.temporary import open_temporary
 from exports.import_settings import ImportSettings, Question
-from exports.imports.reading.questions import READ, Answers, QuestionError
+from exports.imports.reading.questions import READ, Answers, QuestionError, make_question
 from exports.support.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
@@ -203,14 +203,14 @@ class WorkbookReader(Reader):
         if self._other_sheets and not self._answers.allows_omissions(Question.OTHER_SHEETS):
             summary = f"Only the first visible sheet is read, but the workbook also has {self._other_sheets}."
             note = "People who are only on those would still be exported. To import them, copy all rows to one sheet."
-            raise QuestionError(Question.OTHER_SHEETS, summary, note)
+            raise QuestionError(make_question(Question.OTHER_SHEETS, summary, note))
         if self.hidden_lines and not self._answers.allows_omissions(Question.HIDDEN_ROWS):
             summary = f"Hidden or filtered rows: {len(self.hidden_lines):,}, first on line {self.hidden_lines[0]:,}."
             effect = "their opt-outs are not read, and a full import deletes them"
             if self._answers.needs_every_row:
                 effect = "they can still be exported"
             note = f"Do the people in them belong to this import? If not, {effect}."
-            raise QuestionError(Question.HIDDEN_ROWS, summary, note)
+            raise QuestionError(make_question(Question.HIDDEN_ROWS, summary, note))
 
     def get_percent(self) -> int:
         return self._percent

@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from exports.import_settings import Question
-from exports.imports.reading.questions import ROWS, Answers, QuestionError
+from exports.imports.reading.questions import ROWS, Answers, QuestionError, make_question
 
 _MAX_NAMED_SPANS: Final = 5
 _CODE: Final = re.compile(r"\S*\d\S*|[\W\d]+")
@@ -58,7 +58,9 @@ class StrayQuotes:
         if len(self._spans) > _MAX_NAMED_SPANS:
             spans += " and more"
         summary = f"Quotation marks enclose what looks like other rows or cells, on {spans}."
-        raise QuestionError(Question.QUOTED_ROWS, summary, "Read as one cell, those rows and their opt-outs are lost.")
+        raise QuestionError(
+            make_question(Question.QUOTED_ROWS, summary, "Read as one cell, those rows and their opt-outs are lost.")
+        )
 
     def _hides_cells(self, lines: Sequence[str], cells: Sequence[str]) -> bool:
         if len(lines) == 1:  # Two ditto marks in one row would shift the cells after them.

@@ -5,14 +5,17 @@ A value is read as the file's author sees it, or it is reported. Nothing here de
 
 import re
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from itertools import chain
 from typing import IO, Final
 
+from pyroaring import BitMap
+
 from exports.contacts.fields import ContactDataError
 from exports.contacts.normalization import normalize_boolean, normalize_email
+from exports.contacts.phones import PhoneLength, has_phone_length
 from exports.contacts.spreadsheets import unwrap
 from exports.contacts.values import MAX_HEADER_LENGTH
 from exports.import_settings import DELIMITERS, FALSE_MARKERS, NULL_MARKERS, ImportSettings
@@ -33,7 +36,6 @@ from exports.imports.reading.readers import (
 
 MAX_FOOTER_ROWS: Final = 20
 MAX_FOOTER_CELLS: Final = 3
-MIN_PHONE_DIGITS: Final = 7
 MAX_GARBLED_ROWS: Final = 1_000
 """How many garbled rows are named. Checking one takes longer than importing it."""
 
@@ -44,7 +46,7 @@ _FOOTER_START: Final = re.compile(
 )
 _UNDERLINE: Final = re.compile(r"-+")
 _DIGITS: Final = re.compile(r"\d+")
-_PHONE_NUMBER: Final = re.compile(r"\+?[ ()/.-]*(\d[ ()/.-]*){7,}")
+_PHONE_NUMBER: Final = re.compile(rf"\+?[ ()/.-]*(\d[ ()/.-]*){{{PhoneLength.IDENTIFYING},}}")
 _WORD: Final = re.compile(r"(^|\s)[^\W\d]{3,}($|\s)")
 _SENTENCE: Final = re.compile(r": |[^\W\d] \S+ \S|©")
 
@@ -60,6 +62,7 @@ class Table:
     Attributes:
         notes: Remarks for the user about the whole table. The list is complete after `read()`.
         answers: Those that were used are known after `read()`.
+        short_rows: The lines of the rows that `read()` has filled up with empty cells, by how many cells they had.
         has_typed_numbers: Whether the source tells numbers from text, so that they have no locale's format.
     """
 
@@ -71,6 +74,7 @@ class Table:
     layout: Sequence[str] = ()
     answers: Answers = field(default_factory=Answers)
     has_typed_numbers: bool = False
+    short_rows: Mapping[int, BitMap] = field(default_factory=dict, init=False)
     _is_marker_settled: bool = field(default=False, init=False)
     _garbled_rows: int = field(default=0, init=False)
 
@@ -142,6 +146,7 @@ class _Sheet(Table):
             tag_columns=tag_columns,
             tag_separator=settings.tag_separator or ";",
         )
+        self.short_rows = repair.short_rows
         point = settings.decimal_separator or "."
         for batch in repair.apply(self._drop_footer(id_index or 0, log)):
             if isinstance(self.reader, WorkbookReader):
@@ -247,13 +252,9 @@ def _may_identify(filled: Sequence[str]) -> bool:
         if "@" in cell:
             return True
         # The digits in a cell such as "Generated on 2027-01-31" are no phone number.
-        if count_digits(cell) >= MIN_PHONE_DIGITS and not _FOOTER_START.match(cell):
+        if has_phone_length(cell, PhoneLength.IDENTIFYING) and not _FOOTER_START.match(cell):
             return True
     return len(filled) >= MAX_FOOTER_CELLS
-
-
-def count_digits(text: str) -> int:
-    return len(list(filter(str.isdigit, text)))
 
 
 def _is_separated(above: Row, below: Row) -> bool:

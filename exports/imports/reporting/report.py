@@ -88,6 +88,8 @@ class Report:
     kept_numbers: list[int] = field(default_factory=list)
     late_opt_outs: BitMap64 = field(default_factory=BitMap64)
     """The numbers of the contacts for which an opt-out has replaced a newer value."""
+    kept_opt_outs: BitMap64 = field(default_factory=BitMap64)
+    """The numbers of the contacts that keep an opt-out which the file lacks."""
     first_unreadable: tuple[int, str] | None = None
     """The line and the message of the first row that was rejected."""
     lost_rows: dict[int, int] = field(default_factory=dict)
@@ -191,6 +193,8 @@ class Report:
             "kept_numbers": self.kept_numbers,
             "late_opt_outs": len(self.late_opt_outs),
             "late_opt_out_numbers": nsmallest(MAX_LISTED_LINES, self.late_opt_outs),
+            "kept_opt_outs": len(self.kept_opt_outs),
+            "kept_opt_out_numbers": list(self.kept_opt_outs[:MAX_LISTED_LINES]),
             "settings": settings,
             "layout": ", ".join(layout),
             "notes": table.notes,

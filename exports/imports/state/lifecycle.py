@@ -8,6 +8,7 @@ unfinished import can become `Canceled`.
 """
 
 import io
+from collections.abc import Mapping
 from datetime import datetime
 from typing import IO, Any
 
@@ -17,13 +18,14 @@ from django.db.models import Q, Sum
 from exports.actor_names import ActorKind
 from exports.conf import get_settings
 from exports.errors import NoSpaceError
-from exports.import_settings import ImportSettings, Question
+from exports.import_settings import REMEMBERED_SETTINGS, ImportSettings
 from exports.imports.reading.questions import add_answer
 from exports.imports.state import holds, sync_files
 from exports.imports.state.uploads import store_upload
 from exports.models import (
     AuditEntry,
     ContactImport,
+    Feed,
     ImportMode,
     ImportSource,
     ImportStatus,
@@ -161,6 +163,7 @@ def _create_run(sync: Sync, created_by: str, **values: Any) -> ContactImport:
         tenant_id=sync.tenant_id,
         source=ImportSource.SYNC,
         sync=sync,
+        feed=Feed.objects.filter(sync=sync).only("id").first(),
         target=sync.target,
         target_list_id=sync.target_list_id,
         name=sync.name,
@@ -176,7 +179,7 @@ def _get_settings(sync: Sync) -> ImportSettings:
         return ImportSettings(is_query_result=True, encoding="utf-8", delimiter=",")
     settings = ImportSettings(purposes=list(map(Purpose, sync.purposes)))
     reviewed = sync.imports.filter(status=ImportStatus.COMPLETED, needs_review=True).order_by("-created_at").first()
-    if reviewed is None or sync.target == ImportTarget.CONTACTS:  # An import of contacts finds its earlier mapping.
+    if reviewed is None or sync.target == ImportTarget.CONTACTS:  # An import of contacts has its feed's mapping.
         return settings
     return settings.replace(columns=reviewed.settings.columns, default_country=reviewed.settings.default_country)
 
@@ -219,22 +222,42 @@ def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str
     return is_confirmed
 
 
-def answer_question(record: ContactImport, question: Question, answer: str, answered_by: str) -> bool:
-    """Queue an import again with an answer. Return False if it does not wait for one to this question.
+def answer_questions(record: ContactImport, answers: Mapping[str, str], answered_by: str) -> bool:
+    """Queue an import again with answers, by `Risk.code`. Return False if it does not wait for all of them.
 
     Raises:
-        ContactDataError: The answer is not a possible one.
+        ContactDataError: An answer is not a possible one.
     """
-    if record.question is None or record.question.question != question:
+    asked = [question for question in record.questions if question.code in answers]
+    if len(asked) != len(answers):
         return False
-    settings = add_answer(record.settings, question, answer)
-    asking = ContactImport.objects.filter(
-        id=record.id, status=ImportStatus.WAITING, risks__contains=[{"question": question.value}]
-    )
+    settings = record.settings
+    asking = ContactImport.objects.filter(id=record.id, status=ImportStatus.WAITING)
+    for question in asked:
+        settings = add_answer(settings, question.code, answers[question.code])
+        asking = asking.filter(risks__contains=[{"question": question.question, "column": question.column}])
     with transaction.atomic():
         if is_answered := _queue(asking, settings=settings):
-            AuditEntry.objects.record(answered_by, "Answered import", record, f"{question}: {answer}")
+            detail = ", ".join(f"{code}: {answer}" for code, answer in answers.items())
+            AuditEntry.objects.record(answered_by, "Answered import", record, detail)
     return is_answered
+
+
+def choose_feed(record: ContactImport, name: str, feed: Feed | None) -> bool:
+    """Give a paused import a feed, or a new one of this name, and have its user review the mapping that follows.
+
+    Return False if the import is no longer paused.
+    """
+    # An upload may have its mode from the other feed.
+    needs_mode = record.source == ImportSource.CONSOLE and record.target == ImportTarget.CONTACTS
+    settings = record.settings.replace(feed_name=name, needs_mode=needs_mode)
+    if feed and record.target == ImportTarget.CONTACTS:
+        # The chosen feed decides about all that it knows. The fields that a preview had planned are suggested again.
+        cleared = dict.fromkeys(("id_column", *REMEMBERED_SETTINGS))
+        settings = settings.replace(columns={}, column_order=[], field_types={}, opt_out_values={}, **cleared)
+    paused = ContactImport.objects.filter(id=record.id, status__in=PAUSED_STATUSES)
+    values = {"needs_review": True, "detail": "", "preview_digest": "", "confirmed_by": ""}
+    return paused.update(status=ImportStatus.MAPPING, feed=feed, settings=settings, **values) > 0
 
 
 def cancel_import(record: ContactImport, canceled_by: str) -> bool:

@@ -173,6 +173,15 @@ def has_only_opt_outs(record: ContactImport) -> bool:
     return find_original(file) is not None
 
 
+def is_current_running_list(record: ContactImport) -> bool:
+    """Return whether a run imports a running list in full, and no newer one has been imported."""
+    file = record.file
+    if file is None or not file.sync.is_running_list or has_only_opt_outs(record):
+        return False
+    last = _find_last_imported(file.sync)
+    return last is None or file.data_time >= last.data_time
+
+
 def _confirms_quiet_day(file: SyncFile, original: SyncFile) -> bool:
     """Return whether an equal file shows that the data is still current, rather than being an old one sent again."""
     sync = file.sync

@@ -8,30 +8,33 @@ from exports.choices import FieldType
 from exports.contacts.currencies import suggest_currency
 from exports.contacts.fields import ContactDataError, add_field, find_free_label, get_fields, mark_opt_out
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
+from exports.contacts.opt_outs import OptOutGuard
+from exports.contacts.reports import Reporter
 from exports.contacts.store import ContactWriter, changing_contacts
 from exports.contacts.write_log import NewerWrites, WriteTime, log_write
 from exports.files.list_conditions import find_listed
 from exports.files.temporary import open_temporary
-from exports.import_settings import Question
+from exports.import_settings import ImportSettings, Question
 from exports.imports.applying.pipeline import OptOutPipeline, Pipeline
 from exports.imports.checking.age import get_write_time, renew_age
 from exports.imports.checking.date_orders import OPPOSITES, find_refutation
+from exports.imports.checking.feed_checks import FeedChecks
 from exports.imports.checking.lost_rows import check_lost_rows
 from exports.imports.checking.missing_columns import check_missing_columns
-from exports.imports.earlier_mappings import MappingHistory
-from exports.imports.mapping.field_uses import group_field_uses, may_hold_opt_outs
+from exports.imports.feeds.inheritance import prepare_mapping
+from exports.imports.mapping.field_uses import find_guarded_keys
 from exports.imports.mapping.headers import make_label
 from exports.imports.mapping.new_fields import choose_new_roles
-from exports.imports.mapping.opt_out_labels import suggest_purposes
-from exports.imports.mapping.settings import find_guessed_columns, get_parse_options, resolve_settings
-from exports.imports.mapping_changes import check_mapping_changes
+from exports.imports.mapping.refusals import find_purposes
+from exports.imports.mapping.settings import get_parse_options, resolve_settings
+from exports.imports.reading.questions import QuestionError
 from exports.imports.reading.tables import Table
 from exports.imports.reporting.report import Report
-from exports.imports.state.sync_files import has_only_opt_outs
+from exports.imports.state.sync_files import has_only_opt_outs, is_current_running_list
 from exports.imports.targets.field_changes import changing_field, read_field
 from exports.imports.targets.importer import Importer
-from exports.models import ContactField, ImportMode
-from exports.models.import_fields import Risk
+from exports.models import AuditEntry, ContactField, ImportMode
+from exports.models.import_fields import Risk, RiskKind
 
 
 class ContactImporter(Importer):
@@ -45,33 +48,31 @@ class ContactImporter(Importer):
         return self.record.needs_review and self.settings.id_column is None
 
     def apply(self, table: Table) -> Report:
-        history = MappingHistory(self.record, table.header)
-        report = Report(resolve_settings(history, table))
-        missing = check_missing_columns(history, report.settings)
-        if missing and not self.record.needs_review and not self.record.preview_digest:
+        record = self.record
+        match = self.find_feed(table)
+        source = prepare_mapping(match, table.sample)
+        settings, questions = resolve_settings(source, table, is_reviewed=record.needs_review)
+        missing = check_missing_columns(match, settings)
+        if missing and missing.kind is RiskKind.MISSING_COLUMNS and record.names_only_choices:
             raise ContactDataError(str(missing))
-        self._add_fields(table, report)
-        _save_rows(self, table, report, get_write_time(self.record))
-        self._check_date_order(table, report)
-        # Store a column of dial codes even if it has no field, so that `ContactImport.header` includes it.
-        without_field = dict.fromkeys(report.joined_columns, "")
-        report.settings = report.settings.replace(columns=without_field | report.settings.columns)
+        if questions:
+            raise QuestionError(*questions)
 
-        report.risks = self._check_guesses(history, report) + report.risks
-        if missing:
-            report.risks.append(missing)
-        report.further_risks = check_mapping_changes(history, report.settings)
-        if report.lost_rows and self._may_have_opt_outs(report):
-            report.further_risks += check_lost_rows(self.record, report, "Any opt-outs in them would be lost.")
+        report = Report(settings)
+        checks = FeedChecks(match, table.sample, settings)
+        self._add_fields(table, report)
+        _save_rows(self, table, report, get_write_time(record))
+        self._check_date_order(table, report)
+
+        report.risks = [*checks.check_guesses(report), *report.risks, *filter(None, [missing])]
+        report.further_risks = [*checks.check_new_feed(report), *checks.check_changes()]
+        if report.lost_rows and not find_guarded_keys(record.tenant_id).isdisjoint(report.columns):
+            report.further_risks += check_lost_rows(match, report, "Any opt-outs in them would be lost.")
+        table.notes += checks.list_notes()
         return report
 
     def on_completed(self, report: Report) -> None:
         renew_age(self.record, report.imported)
-
-    def _may_have_opt_outs(self, report: Report) -> bool:
-        fields = get_fields(self.record.tenant_id)
-        uses = group_field_uses(self.record.tenant_id)
-        return any(may_hold_opt_outs(fields[key], uses[key]) for key in report.columns)
 
     def _add_fields(self, table: Table, report: Report) -> None:
         fields = get_fields(self.record.tenant_id)
@@ -82,9 +83,21 @@ class ContactImporter(Importer):
             if field_type and not (key in fields and fields[key].type == field_type):
                 label = find_free_label(make_label(name, key), fields.values())
                 fields[key] = add_field(self.record.tenant_id, key, label, field_type, roles.get(key))
-            # The field may have been added, and marked, since the user chose this mapping.
-            if key in report.settings.opt_out_values and not fields[key].opt_out_value:
-                mark_opt_out(fields[key], report.settings.opt_out_values[key], suggest_purposes(fields[key].label))
+            # The field may have been added, and answered for, since the user chose this mapping.
+            is_flag = key in fields and fields[key].type == FieldType.BOOLEAN
+            if is_flag and not (fields[key].opt_out_value or fields[key].holds_no_opt_out):
+                self._mark(fields[key], name, table, report.settings)
+
+    def _mark(self, field: ContactField, column: str, table: Table, settings: ImportSettings) -> None:
+        value = settings.opt_out_values.get(field.key, "")
+        if not value and column not in settings.opt_out_answers:
+            return
+        mark_opt_out(field, value, find_purposes(settings, column))
+        AuditEntry.objects.record(
+            self.record.created_by, "Changed field", field, f"{field.opt_out_label}. {self.record}."
+        )
+        if value and not self.record.needs_review:  # A user sees the mark beside its column.
+            table.notes.append(f"The field “{field.label}” is marked: {field.opt_out_label}.")
 
     def _check_date_order(self, table: Table, report: Report) -> None:
         """Raise QuestionError if the file refutes an order of day and month that no script has stated for it."""
@@ -103,19 +116,6 @@ class ContactImporter(Importer):
         if question and not table.answers.use(Question.DATE_ORDER):
             raise question
 
-    def _check_guesses(self, history: MappingHistory, report: Report) -> list[Risk]:
-        """Return a risk for each column whose field neither a user nor an earlier import has chosen.
-
-        A header that is exactly a field's key is the sender's own choice, and suffices to fill empty values.
-        """
-        fields = get_fields(self.record.tenant_id)
-        risks = []
-        for name, key in find_guessed_columns(history, report.settings).items():
-            if name != key or report.columns[key].overwritten:
-                summary = f"The new column “{name}” would be imported into “{fields[key].label}”."
-                risks.append(Risk(summary, "Is that the right field?"))
-        return risks
-
 
 class FieldImporter(Importer):
     def open(self, _file: IO[bytes] | None) -> AbstractContextManager[Table]:
@@ -133,7 +133,9 @@ class FieldImporter(Importer):
         for name, numbers in find_listed(self.record.tenant_id).items():
             if released := len(listed.get(name, numbers) - numbers):
                 summary = f"Contacts that would no longer be on the list “{name}”: {released:,}."
-                report.risks.append(Risk(summary, "Exports that leave out this list would send them."))
+                report.risks.append(
+                    Risk(RiskKind.CHANGED_VALUES, summary, "Exports that leave out this list would send them.")
+                )
         return report
 
 
@@ -148,12 +150,13 @@ def _save_rows(
     tenant_id = importer.record.tenant_id
     _detect_currencies(importer, table, report)
     is_full = importer.record.mode == ImportMode.FULL
+    feed_id = importer.match.feed.id if importer.match else None
     pipeline: Pipeline
     if has_only_opt_outs(importer.record):
         table.notes.append("This running list equals the last one. Only its opt-outs in marked fields count again.")
-        pipeline = OptOutPipeline(tenant_id, table, report, checkpoint=importer.checkpoint)
+        pipeline = OptOutPipeline(tenant_id, table, report, feed_id, checkpoint=importer.checkpoint)
     else:
-        pipeline = Pipeline(tenant_id, table, report, is_full=is_full, checkpoint=importer.checkpoint)
+        pipeline = Pipeline(tenant_id, table, report, feed_id, is_full=is_full, checkpoint=importer.checkpoint)
     with open_temporary() as spool:
         # Parsing is slow, so it comes before the lock that makes other writers wait.
         pipeline.scan(spool)
@@ -161,7 +164,13 @@ def _save_rows(
         with changing_contacts(tenant_id) as linker:
             newer = NewerWrites.load(tenant_id, time) if time else None
             writer = ContactWriter(tenant_id, get_parse_options(report.settings), linker, former_fields)
-            pipeline.apply(spool, writer, newer)
+            # A field change is no report, and never changes a marked field.
+            guard = OptOutGuard(tenant_id, get_fields(tenant_id) if feed_id else {}, Reporter(feed_id))
+            pipeline.apply(spool, writer, guard, newer)
+            # A row that cannot be used may be that of a contact which is still listed.
+            if report.imported and not report.lost_rows and is_current_running_list(importer.record):
+                guard.forget_all_but(pipeline.get_named())
+            guard.finish(writer)
             if time:
                 sync = importer.record.sync
                 log_write(tenant_id, time, pipeline.get_coverage(is_running_list=bool(sync and sync.is_running_list)))

@@ -30,6 +30,7 @@ from exports.models import (
     CreationRequest,
     DestinationContract,
     ExportJob,
+    Feed,
     ImportSource,
     ImportStatus,
     ImportTarget,
@@ -122,6 +123,12 @@ def request_role(field: ContactField, role: FieldRole | None, created_by: str) -
     return _queue_preview(field, name, settings, created_by)
 
 
+def request_owner(field: ContactField, created_by: str, *, is_someone_elses: bool) -> ContactImport:
+    """Queue a preview of changing whose an email or phone field is. That is stored with its contacts' identifiers."""
+    name = f"Mark {field.label} as {'someone else’s' if is_someone_elses else 'the contact’s own'}"  # noqa: RUF001
+    return _queue_preview(field, name, ImportSettings(field_is_someone_elses=is_someone_elses), created_by)
+
+
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
     """Queue a `ContactImport` that previews the deletion of a contact field, and return it.
 
@@ -169,7 +176,7 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
 
 @contextmanager
 def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
-    """Return a context manager that changes a contact field's type or role, or deletes the field.
+    """Return a context manager that changes a contact field's type, role or owner, or deletes the field.
 
     Call `lock_fields` and `lock_store` before the `with` block. Rewrite the field's stored values inside
     the block.
@@ -184,6 +191,9 @@ def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
         ContactField.objects.filter(tenant_id=tenant_id, role=settings.field_role).update(role="")
         field.role = settings.field_role
         field.save(update_fields=["role"])
+    elif settings.field_is_someone_elses is not None:
+        field.is_someone_elses = settings.field_is_someone_elses
+        field.save(update_fields=["is_someone_elses"])
     elif not settings.deletes_field:
         field.type = settings.field_types[field.key]
         field.currency = settings.currency if field.type == FieldType.NUMBER else ""
@@ -251,23 +261,22 @@ def _queue_preview(field: ContactField, name: str, settings: ImportSettings, cre
 
 
 def _remap_columns(field: ContactField, key: str) -> None:
-    """Replace `field.key` with `key` in the column mappings that earlier imports saved.
-
-    If `key` is empty, later imports will ignore the columns that were mapped to this field.
-    """
-    imports = ContactImport.objects.filter(tenant_id=field.tenant_id, target=ImportTarget.CONTACTS)
-    for record in imports.exclude(source=ImportSource.FIELD).only("settings"):
-        columns = record.settings.columns
+    """Replace `field.key` with `key` in the mappings of feeds and unfinished imports. An empty key ignores a column."""
+    scope = {"tenant_id": field.tenant_id, "target": ImportTarget.CONTACTS}
+    unfinished = ContactImport.objects.filter(finished_at=None, **scope).exclude(source=ImportSource.FIELD)
+    owners: list[Feed | ContactImport] = [*Feed.objects.filter(**scope).only("settings"), *unfinished.only("settings")]
+    for owner in owners:
+        columns = owner.settings.columns
         if changes := {name: key for name in columns if columns[name] == field.key}:
-            record.settings = record.settings.replace(columns=columns | changes)
-            record.save(update_fields=["settings"])
+            owner.settings = owner.settings.replace(columns=columns | changes)
+            owner.save(update_fields=["settings"])
 
 
 def _get_changeable_field(tenant_id: UUID, settings: ImportSettings) -> ContactField:
     field = ContactField.objects.filter(tenant_id=tenant_id, key__in=settings.columns).first()
     if field is None:
         raise ContactDataError(_OUTDATED)
-    if settings.field_role is None:  # A role changes no cell of a file.
+    if not settings.changes_only_keys:  # Otherwise, no cell of a partner's file changes.
         _require_rewritable(field)
     return field
 

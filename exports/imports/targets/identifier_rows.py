@@ -12,14 +12,20 @@ import phonenumbers
 
 from exports.choices import DateOrder, FieldType
 from exports.contacts.fields import ContactDataError, get_fields
-from exports.contacts.matching.identifiers import find_emails
+from exports.contacts.matching.emails import find_emails
 from exports.contacts.normalization import normalize_country, normalize_date
-from exports.contacts.phones import find_phones, keep_digits, list_national_numbers
+from exports.contacts.phones import (
+    PhoneLength,
+    find_phones,
+    has_phone_length,
+    keep_digits,
+    list_national_numbers,
+)
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
-from exports.imports.checking.history import MAX_HISTORY, find_completed
 from exports.imports.checking.lost_rows import check_lost_rows
+from exports.imports.feeds.matching import FeedMatch
 from exports.imports.reading.aliases import MAIN_HEADERS, count_known_headers, simplify
 from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.phone_columns import (
@@ -30,12 +36,13 @@ from exports.imports.reading.phone_columns import (
     join_split_phones,
 )
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
-from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, count_digits, is_unnamed
+from exports.imports.reading.tables import Table, is_unnamed
 from exports.imports.reporting.report import Report
 from exports.imports.reporting.row_fingerprints import mask_times
 from exports.imports.targets.importer import Importer
+from exports.imports.targets.row_purposes import PURPOSES
 from exports.models import Contact, ContactImport, ImportStatus, ImportTarget
-from exports.models.import_fields import Risk
+from exports.models.import_fields import Risk, RiskKind
 from exports.privacy.subjects import Subject
 
 MAX_UNREADABLE_PERCENT: Final = 10
@@ -81,6 +88,9 @@ class IdentifierImporter(Importer):
     rows_read = 0
     deletion_effect: str
     """What the importer does with the rows that a change list marks as deletions, as a sentence."""
+    purpose_cells: Mapping[int, str] = {}
+    """For the rows that `read_rows()` has just yielded, the text in the column of purposes, by line."""
+    _match: FeedMatch
     _partly_unusable = 0
     _without_country = 0
 
@@ -98,7 +108,8 @@ class IdentifierImporter(Importer):
         is_header_certain = has_mapped_header or settings.header_line or settings.is_json_lines
         if not is_header_certain and _may_be_data(table.header, only_part):
             _read_header_as_data(table)
-        _check_mapping(settings.columns, table, list_mappable(parts))
+        _check_mapping(settings.columns, table, list_mappable(parts, self.record.target))
+        self._match = self.find_feed(table)
 
         columns = self._find_part_columns(table, parts, only_part)
         phones = [name for name, part in columns.items() if part == "phone"]
@@ -140,18 +151,15 @@ class IdentifierImporter(Importer):
         return columns
 
     def _find_earlier_reading(self, table: Table) -> _Reading:
-        """Return how the source's last file with these headers was read, unless a user reviews this one.
+        """Return how the feed's last file was read if it had these headers, unless a user reviews this one.
 
         More headers may be known by now. The rows would then be new objections, or match other people.
         """
-        if self.record.needs_review:
+        feed = self._match.feed
+        if self.record.needs_review or set(feed.header) != set(table.header):
             return _Reading()
-        recent = find_completed(self.record).order_by("-created_at")[:MAX_HISTORY]
-        for settings, ignored in recent.values_list("settings", "ignored_columns"):
-            mapped = settings.columns
-            if {*mapped, *ignored} == set(table.header):
-                return _Reading(parts=mapped.values(), ignored=set(ignored) - mapped.keys())
-        return _Reading()
+        mapped = feed.settings.columns
+        return _Reading(parts=mapped.values(), ignored=set(feed.header) - mapped.keys())
 
     def is_doubtful_id(self, header: str) -> bool:
         """Return whether a column may merely number the rows."""
@@ -187,6 +195,8 @@ class IdentifierImporter(Importer):
             if phones and "" in country_codes:
                 self._check_countries(batch, report)
 
+            if indexes_by_part[PURPOSES]:
+                self.purpose_cells = dict(zip(read.lines, _join_cells(rows, indexes_by_part[PURPOSES]), strict=True))
             if indexes_by_part[CHANGE]:
                 words = _join_cells(rows, indexes_by_part[CHANGE][:1])
                 changes = dict(zip(read.lines, words, strict=True))
@@ -240,22 +250,34 @@ class IdentifierImporter(Importer):
         if (marked := report.counts["marked"]) and CHANGE not in self.settings.columns.values():
             name = next(name for name, part in report.settings.columns.items() if part == CHANGE)
             summary = f"Rows that “{name}” seems to mark as deletions: {marked:,}."
-            report.risks.append(Risk(summary, f"{self.deletion_effect} If it means something else, ignore the column."))
+            report.risks.append(
+                Risk(
+                    RiskKind.GUESSED_COLUMN,
+                    summary,
+                    f"{self.deletion_effect} If it means something else, ignore the column.",
+                )
+            )
         if 100 * self._partly_unusable > MAX_UNREADABLE_PERCENT * self.rows_read:
             summary = f"{self._partly_unusable:,} of {self.rows_read:,} rows have a phone number that cannot be used."
-            report.risks.append(Risk(summary, "Are these the right columns?"))
+            report.risks.append(Risk(RiskKind.UNUSABLE_VALUES, summary, "Are these the right columns?"))
         if self._without_country:
             summary = f"Phone numbers without a country code: {self._without_country:,}."
             advice = "Choose a default country, or add a column of countries."
             if report.settings.default_country:  # It does not apply to a row that names an unknown country.
                 advice = "Correct their countries, which are not recognized."
-            report.risks.append(Risk(summary, f"They find nobody. {advice}"))
+            report.risks.append(Risk(RiskKind.UNUSABLE_VALUES, summary, f"They find nobody. {advice}"))
         count = report.counts["unreadable"]
         total = max(self.rows_read, count)
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
-            report.risks.append(Risk(f"{count:,} of {total:,} rows cannot be used.", "They would not be imported."))
+            report.risks.append(
+                Risk(
+                    RiskKind.UNUSABLE_VALUES,
+                    f"{count:,} of {total:,} rows cannot be used.",
+                    "They would not be imported.",
+                )
+            )
         else:
-            report.further_risks += check_lost_rows(self.record, report, "Exports would not leave their people out.")
+            report.further_risks += check_lost_rows(self._match, report, "Exports would not leave their people out.")
 
     def _suggest_country(self) -> str:
         """Return the country of the last import that had the same target, or else the one that contacts are in."""
@@ -283,11 +305,11 @@ def _find_usual_country(tenant_id: UUID) -> str:
     return ""
 
 
-def list_mappable(parts: Collection[str]) -> list[str]:
+def list_mappable(parts: Collection[str], target: str) -> list[str]:
     """Return what a column can be mapped to in a file whose rows have `parts`."""
-    if "phone" in parts:
-        return [*parts, CALLING_CODE, AREA_CODE, CHANGE]
-    return [*parts, CHANGE]
+    codes = [CALLING_CODE, AREA_CODE] if "phone" in parts else []
+    purposes = [PURPOSES] if target == ImportTarget.OBJECTIONS else []
+    return [*parts, *codes, CHANGE, *purposes]
 
 
 def label_part(part: str) -> str:
@@ -314,7 +336,8 @@ def list_identifying_cells(row: Subject) -> list[str]:
     """Return a row's cells for `Report.reject()`, or none if they are about nobody, like "unknown" or a date."""
     digits = keep_digits(mask_times(row.phone)).lstrip("0")
     # A number that only lacks its country is a risk of its own.
-    has_phone = is_rounded(row.phone) or (len(digits) >= MIN_PHONE_DIGITS and not phone_lacks_country(row))
+    has_number = has_phone_length(digits, PhoneLength.IDENTIFYING) and not phone_lacks_country(row)
+    has_phone = is_rounded(row.phone) or has_number
     if has_phone or _LIKE_EMAIL.search(row.email) or row.external_id or any(row.details):
         return [row.external_id, row.email, row.phone, *row.details]
     return []
@@ -405,9 +428,8 @@ def _is_mostly(predicate: Callable[[str], object], cells: Sequence[str]) -> bool
 
 
 def _is_phone(text: str) -> bool:
-    digits = count_digits(text)
     is_date = ":" in text or any(normalize_date(text, order) for order in DateOrder)
-    return digits >= MIN_PHONE_DIGITS and not is_date and not any(map(str.isalpha, text))
+    return has_phone_length(text, PhoneLength.IDENTIFYING) and not is_date and not any(map(str.isalpha, text))
 
 
 def _may_be_data(header: Sequence[str], only_part: str) -> bool:
@@ -418,7 +440,7 @@ def _may_be_data(header: Sequence[str], only_part: str) -> bool:
         return header != ["Column 1"]  # an ID can look like anything, and a surplus entry does no harm
     if not only_part and any(_NUMBERED.search(name) for name in header if not is_unnamed(name)):
         return True
-    return any(find_emails(name) or count_digits(name) >= MIN_PHONE_DIGITS for name in header)
+    return any(find_emails(name) or has_phone_length(name, PhoneLength.IDENTIFYING) for name in header)
 
 
 def _read_header_as_data(table: Table) -> None:

@@ -5,7 +5,8 @@ from abc import ABC, abstractmethod
 from contextlib import AbstractContextManager
 from typing import IO, Final
 
-from exports.imports.feeds import recall_answers
+from exports.imports.feeds.inheritance import recall_answers
+from exports.imports.feeds.matching import FeedMatch, match_feed
 from exports.imports.reading.questions import Memory
 from exports.imports.reading.tables import Table, open_table
 from exports.imports.reporting.report import Report
@@ -31,6 +32,7 @@ class Importer(ABC):
         self._checkpoint = checkpoint
         self.rows_reported = 0
         self._percent = 0
+        self.match: FeedMatch | None = None  # An import without a file has no feed.
         self._memory: Memory | None = None
         self._pinged_at = time.monotonic()
 
@@ -62,6 +64,12 @@ class Importer(ABC):
             memory=self._memory,
             on_wait=self.check_stop,
         )
+
+    def find_feed(self, table: Table) -> FeedMatch:
+        """Call this in `apply()`, where no other import can create or change a feed."""
+        self.match = match_feed(self.record, table.header)
+        self.record.feed = self.match.stored_feed
+        return self.match
 
     def needs_mapping(self) -> bool:
         return False

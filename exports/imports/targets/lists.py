@@ -8,14 +8,9 @@ from exports.choices import ListKind
 from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.list_matches import find_near_matches, find_spared
 from exports.contacts.lists import NewEntries
-from exports.contacts.matching.identifiers import (
-    ADDRESS_PARTS,
-    HashedEntry,
-    Hasher,
-    Identifiers,
-    get_hasher,
-    remove_invisible,
-)
+from exports.contacts.matching.details import ADDRESS_PARTS
+from exports.contacts.matching.emails import remove_invisible
+from exports.contacts.matching.identifiers import HashedEntry, Hasher, Identifiers, get_hasher
 from exports.contacts.normalization import normalize_id
 from exports.contacts.spreadsheets import IdSpellings
 from exports.files.list_conditions import count_on_list
@@ -43,7 +38,7 @@ from exports.models import (
     ImportTarget,
     StoredFile,
 )
-from exports.models.import_fields import Risk
+from exports.models.import_fields import Risk, RiskKind
 from exports.privacy.subjects import Subject
 from exports.queries.exported_contacts import list_contact_numbers
 from exports.states import Status
@@ -103,9 +98,11 @@ class ListImporter(Importer):
         removed = difference.deleted
         if 100 * removed > MAX_REMOVED_PERCENT * target.size:
             summary = f"This would remove {removed:,} of the list’s {target.size:,} entries."  # noqa: RUF001
-            report.risks.append(Risk(summary, "Is the new list complete?"))
+            report.risks.append(Risk(RiskKind.DELETIONS, summary, "Is the new list complete?"))
         elif replaces and not (report.imported or target.version):
-            report.risks.append(Risk("The list would count as filled, but has no entries.", "Is it really empty?"))
+            report.risks.append(
+                Risk(RiskKind.DELETIONS, "The list would count as filled, but has no entries.", "Is it really empty?")
+            )
         return report
 
     def on_completed(self, report: Report) -> None:

@@ -35,7 +35,7 @@ class Command(ImportCommand):
         parser.add_argument("--full", action="store_true", help="also delete the contacts that the file lacks")
         parser.add_argument("--allow-deletions", action="store_true", help="confirm any number of deletions")
 
-        mapping = parser.add_argument_group("mapping and parsing (remembered from earlier imports)")
+        mapping = parser.add_argument_group("mapping and parsing (remembered by the feed)")
         mapping.add_argument(
             "--map",
             action="append",

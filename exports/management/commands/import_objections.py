@@ -25,7 +25,7 @@ class Command(ImportCommand):
             default=[],
             type=_parse_purposes,
             metavar="NAME,...",
-            help=f"what the objections cover, of {', '.join(PURPOSE_NAMES)}; default: all",
+            help=f"what the objections cover unless their row says, of {', '.join(PURPOSE_NAMES)}; default: all",
         )
 
     def read_settings(self, settings: ImportSettings, options: dict[str, Any]) -> ImportSettings:

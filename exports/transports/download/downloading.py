@@ -9,9 +9,12 @@ from itertools import chain
 from pathlib import Path
 from typing import Final
 
+from django.db import transaction
+
 from exports.contacts.locks import name_links_lock
 from exports.database.lost_response import write_or_reread
 from exports.errors import ExportError
+from exports.files.new_opt_outs import has_new_opt_outs
 from exports.models import Download, ExportJob
 from exports.sql import execute, strip_header
 from exports.support.failpoints import failpoint
@@ -25,7 +28,7 @@ _RECORD: Final = strip_header(Path(__file__).with_name("record_download.sql").re
 
 
 class Access(StrEnum):
-    """The result of the database function `exports_check_download`, or `BUSY` if the database gave none."""
+    """The result of the database function `exports_check_download`, or one of the last two."""
 
     ALLOWED = "Allowed"
     NOT_STORED = "NotStored"
@@ -36,7 +39,10 @@ class Access(StrEnum):
     CONTACT_SUPPRESSED = "ContactSuppressed"
     DISABLED = "Disabled"
     HELD = "Held"
+    OPTED_OUT = "OptedOut"
+    """That function would allow it, but someone in the file has opted out."""
     BUSY = "Busy"
+    """The database gave no result."""
 
 
 class DownloadRefusedError(ExportError):
@@ -51,7 +57,11 @@ def check_access(job: ExportJob, user_id: int) -> Access:
     """Return what a download would get now. It takes no lock, so the answer is only for display."""
     query = "SELECT * FROM exports_check_download(%(job_id)s, %(user_id)s)"
     ((result,),) = execute(query, {"job_id": job.id, "user_id": user_id})
-    return Access(result)
+    return _check_opt_outs(job, Access(result))
+
+
+def _check_opt_outs(job: ExportJob, access: Access) -> Access:
+    return Access.OPTED_OUT if access is Access.ALLOWED and has_new_opt_outs(job) else access
 
 
 def start_download(job: ExportJob, user_id: int) -> Iterator[bytes]:
@@ -86,9 +96,14 @@ def _record_download_if_allowed(job: ExportJob, user_id: int) -> Access:
 
     def write() -> Access:
         failpoint("download.before")
-        ((result,),) = execute(_RECORD, ids | {"links_lock": name_links_lock(job.tenant_id)})
+        with transaction.atomic(durable=True):
+            ((result,),) = execute(_RECORD, ids | {"links_lock": name_links_lock(job.tenant_id)})
+            # Every writer of contacts takes that lock before it commits. So an opt-out is either seen here, or
+            # commits after the download.
+            access = _check_opt_outs(job, Access(result))
+            transaction.set_rollback(access is not Access.ALLOWED)
         failpoint("download.after")
-        return Access(result)
+        return access
 
     def reread() -> Access:
         return Access.ALLOWED if Download.objects.filter(id=download_id).exists() else Access.BUSY

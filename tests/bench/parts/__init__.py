@@ -17,6 +17,7 @@ TITLES = {
     "notices": "Notices to partners",
     "matching": "Matching",
     "doubts": "Doubtful matches",
+    "movers": "Former details",
     "delta": "Files of changes",
     "packing": "Compressing and encrypting",
     "upload": "Uploading over SFTP",

@@ -34,7 +34,7 @@ def run(_bench):
     town = simulate_town(TOWN_RESIDENTS + 2 * GROUP_SIZE, GROUP_SIZE * len(GROUPS))
     keys = list(town.letters)
     groups = {key: GROUPS[index // GROUP_SIZE] for index, key in enumerate(keys)}
-    numbers = _make_numbers(rng, len(town.contacts) + REGISTER_SIZE)
+    numbers = make_numbers(rng, len(town.contacts) + REGISTER_SIZE)
     phones = dict(zip(town.contacts, numbers, strict=False))
     tenant, contacts = _fill_tenant(rng, town, groups, phones)
 
@@ -55,19 +55,19 @@ def run(_bench):
     yield from _measure_lists(rng, town, phones, numbers[-REGISTER_SIZE:])
 
 
-def _make_numbers(rng, count):
+def make_numbers(rng, count):
     """Return different North American numbers, as pairs of an area code and seven digits."""
     local = range(2_000_000, 10_000_000)
     picks = rng.sample(range(len(local) * len(AREA_CODES)), count)
     return [(AREA_CODES[pick % len(AREA_CODES)], local[pick // len(AREA_CODES)]) for pick in picks]
 
 
-def _write(phone):
+def write_national(phone):
     area, local = phone
     return f"({area}) {local // 10_000}-{local % 10_000:04}"
 
 
-def _write_e164(phone):
+def write_e164(phone):
     return "+1{}{}".format(*phone)
 
 
@@ -79,14 +79,14 @@ def _fill_tenant(rng, town, groups, phones):
         # Text fields also hold what is no number, and other people's details.
         other = rng.choice(list(groups)) if rng.random() < 0.001 else None
         notes = rng.choice((f"{rng.randrange(10**10):010}", f"0{rng.randint(1, 9)}.12.2019", "06457-7792", "Donor"))
-        cells = {"email": f"p{key}@example.org", "phone": _write(phones[key]), "notes": notes}
+        cells = {"email": f"p{key}@example.org", "phone": write_national(phones[key]), "notes": notes}
         if other:
-            cells["notes"] = rng.choice((f"p{other}@example.org", _write(phones[other])))
+            cells["notes"] = rng.choice((f"p{other}@example.org", write_national(phones[other])))
         match group:
             case "no street":
                 cells |= {"street": "", "house_number": "", "address_line_2": ""}
             case "number as text":
-                cells |= {"phone": "", "notes": _write(phones[key])}
+                cells |= {"phone": "", "notes": write_national(phones[key])}
             case "email as text":
                 cells |= {"email": "", "notes": f"p{key}@example.org"}
         if group != "never a contact":
@@ -95,7 +95,7 @@ def _fill_tenant(rng, town, groups, phones):
     tenant = TenantFactory.create()
     for country, is_wrong in (("US", False), ("GB", True)):
         chosen = [row for key, row in rows.items() if (groups.get(key) == "wrong country") == is_wrong]
-        import_rows(tenant, chosen, settings=_make_settings(country))
+        import_rows(tenant, chosen, settings=make_settings(country))
     changed = [
         {"external_id": key, "email": f"new{key}@example.org"} for key in rows if groups.get(key) == "former email"
     ]
@@ -104,7 +104,7 @@ def _fill_tenant(rng, town, groups, phones):
     return tenant, rows
 
 
-def _make_settings(country):
+def make_settings(country):
     return ImportSettings(unknown_columns=UnknownColumns.ADD, default_country=country)
 
 
@@ -121,7 +121,7 @@ def _object(tenant, key, group, letter, phone):
         case "former email" | "email as text":
             record(tenant, RequestKind.OBJECTION, Subject(email=f"p{key}@example.org"))
         case "wrong country" | "number as text":
-            record(tenant, RequestKind.OBJECTION, Subject(phone=_write_e164(phone)))
+            record(tenant, RequestKind.OBJECTION, Subject(phone=write_e164(phone)))
         case _:
             record_letter(tenant, RequestKind.OBJECTION, letter)
 
@@ -132,9 +132,9 @@ def _measure_lists(rng, town, phones, register):
     groups = {key: ("letter", "wrong country", "number as text")[index % 3] for index, key in enumerate(listed)}
     tenant, _rows = _fill_tenant(rng, town, groups, phones)
     london = [{"external_id": f"uk{n}", "phone": f"020 7{rng.randint(2_000_000, 9_999_999)}"} for n in range(IN_LONDON)]
-    import_rows(tenant, london, settings=_make_settings("GB"))
+    import_rows(tenant, london, settings=make_settings("GB"))
     target = ListFactory.create(tenant=tenant, kind=ListKind.PHONE)
-    entries = [{"phone": _write_e164(phone)} for phone in (*register, *map(phones.get, listed))]
+    entries = [{"phone": write_e164(phone)} for phone in (*register, *map(phones.get, listed))]
     import_rows(tenant, entries, target=ImportTarget.LIST, target_list=target)
 
     everyone = export_ids(tenant, [])

@@ -95,6 +95,7 @@ def test_possible_matches_of_two_organizations_are_decided_together(open_tab: Ca
     page.get_by_label("Street").fill("7 Elm St.")
     page.get_by_label("Postal code").fill("60601-1234")
     page.keyboard.press("Enter")
+    page.get_by_role("checkbox", name="Robert Stone").check()
     page.get_by_label("Reference").fill("Letter 17")
     officer.check_accessibility("privacy-organizations")
     page.get_by_role("button", name="Record objection").click()

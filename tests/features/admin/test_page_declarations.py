@@ -22,7 +22,7 @@ from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import sign_in_with_all_roles
 from tests.support.constants import ALIASES
-from tests.support.factories import ApiTestClientFactory, TenantFactory, UserFactory
+from tests.support.factories import ApiTestClientFactory, ContactFactory, TenantFactory, UserFactory
 from tests.support.privacy import suppress
 
 DISABLED_PAGES = re.compile(r"exports_\w+_(history|delete)|app_list")
@@ -107,6 +107,7 @@ def test_no_console_url_accepts_the_ids_of_another_tenant() -> None:
     second_ids: dict[str, list[Any]] = {
         "privacy_dismiss_notice": [request.id, PrivacyNotice.objects.filter(request__tenant=theirs.tenant)[0].id],
         "privacy_dismiss_removal": [request.id, theirs.destination.id],
+        "opt_out_end": [ContactFactory.create(tenant=tenant).id, theirs.tenant.contact_fields.get(type="boolean").id],
         "exports_client_revoke": [
             ApiTestClientFactory.create(tenants=[tenant]).client.id,
             ClientToken.objects.filter(client=theirs.api_client.client)[0].prefix,

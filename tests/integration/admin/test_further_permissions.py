@@ -11,6 +11,7 @@ from tests.support.contracts import propose
 from tests.support.factories import (
     ContactFactory,
     ExportFactory,
+    FeedFactory,
     HoldFactory,
     ImportFactory,
     ListFactory,
@@ -68,6 +69,9 @@ def test_import_needs_the_permission_for_its_target(tenant: Tenant, target: str,
 
     assert user.post(get_url("import", record.id), {"action": "cancel"}).status_code == 403
     assert user.get(get_url("import_mapping", record.id)).status_code == 403
+    assert user.get(get_url("import_feed", record.id)).status_code == 403
+    feed = FeedFactory.create(tenant=tenant, target=target, target_list=target_list)
+    assert {user.post(get_url(page, feed.id)).status_code for page in ("feed_edit", "feed_answer")} == {403}
     assert user.get(get_url("import_problem_rows", record.id)).status_code == (200 if target == "contacts" else 403)
     for page in ("sync_edit", "sync_run", "sync_delete"):
         assert user.post(get_url(page, sync.id)).status_code == 403, page

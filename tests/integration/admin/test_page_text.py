@@ -32,8 +32,8 @@ EXEMPT = {
     # The organization's own pages, and the receipt, which outsiders read.
     "tenant's name": {"all of tenant", "tenant change", "tenant edit", "receipt: Completed"},
     # These offer the formats and markers of files.
-    "date format": {"destination contract_selection", "import_mapping"},
-    "brackets": {"import_mapping"},
+    "date format": {"destination contract_selection", "import_mapping", "feed_edit"},
+    "brackets": {"import_mapping", "feed_edit"},
 }
 CLERKS_PAGES = ("change", "cancel", "replace", "reconcile", "correct", "answer", "dismiss")
 """The pages about one export that use none of the protocol's words. The receipt may."""

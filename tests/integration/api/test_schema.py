@@ -210,12 +210,12 @@ def _make_body_valid(case: Any, known_ids: dict[str, list[str]], data: st.DataOb
         case.body["email"] = "zoe@example.org"
         for name in ("contacts", "rejected_contacts", "phone", "street", "postal_code"):
             case.body.pop(name, None)
+    valid = {"question": "encoding", "expected_version": 1}
+    case.body |= {name: valid[name] for name in valid.keys() & case.body.keys()}
     if "is_same_person" in case.body:
         case.body["contact"] = int(known_ids["match"][0])
     if "values" in case.body:
         case.body["values"] = dict(zip(("email", "phone", "birthday"), case.body["values"].values(), strict=False))
-    if "expected_version" in case.body:
-        case.body["expected_version"] = 1
     if "replacements" in case.path:
         case.body.pop("overwrite_agreement_ref", None)
         case.body["reason"] = "The partner did not receive the file."

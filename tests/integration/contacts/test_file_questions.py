@@ -31,6 +31,7 @@ from tests.support.contacts import (
     upload_text,
 )
 from tests.support.factories import ApiTestClientFactory, ListFactory
+from tests.support.feeds import rebuild_feeds
 from tests.support.letter_shop import LetterShop, run_queued_exports
 from tests.support.lists import not_on
 from tests.support.roles import RoleClient
@@ -496,6 +497,7 @@ def upgrade() -> None:
         cursor.execute("UPDATE contact_imports SET settings = settings - 'answers' - 'encoding'")
         for operation in import_module(f"{migrations.__name__}.{name}").Migration.operations:
             cursor.execute(operation.sql)
+    rebuild_feeds()
 
 
 def test_existing_feed_keeps_its_usual_encoding(tenant: Tenant) -> None:

@@ -314,7 +314,7 @@ def test_confirming_an_old_preview_does_not_undo_a_withdrawal(recipient: Recipie
     import_waiting(tenant, to_csv(set_column("City", "")(people)))
     url = f"/admin/imports/{get_latest().id}/"
     manager = sign_in_as("Contact managers", tenant)
-    import_text(tenant, "id,Consent\n4,no\n")
+    import_text(tenant, "id,Consent\n4,no\n", "--confirm")
 
     submit_form(manager, url, action="confirm")
     run_imports()
@@ -379,9 +379,9 @@ def test_failed_merge_holds_exports_until_the_same_one_is_repeated(
     def merge(content: str) -> None:
         if is_command:
             with suppress(CommandError):
-                import_text(recipient.tenant, content)
+                import_text(recipient.tenant, content, "--feed=contacts")
         else:
-            RoleClient().post("/api/v1/imports/", content, "text/csv", headers=headers)
+            RoleClient().post("/api/v1/imports/?feed=contacts", content, "text/csv", headers=headers)
             run_imports()
 
     import_text(recipient.tenant, to_csv(Crm(10).people), "--full")

@@ -7,7 +7,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from exports.models import ImportStatus, Tenant
-from exports.models.import_fields import Risk
+from exports.models.import_fields import Risk, RiskKind
 from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES
 from tests.support.console.pages import markup_of, text_of
 from tests.support.factories import ImportFactory
@@ -53,7 +53,7 @@ def test_import_page_follows_the_status(manager: RoleClient, tenant: Tenant, sta
 
 
 def test_import_page_escapes_its_warnings_and_offers_to_override_them(manager: RoleClient, tenant: Tenant) -> None:
-    risks = [Risk("<b>First.", "<i>Note."), Risk("Second.")]
+    risks = [Risk(RiskKind.DELETIONS, "<b>First.", "<i>Note."), Risk(RiskKind.OLD_DATA, "Second.")]
     record = ImportFactory.create(tenant=tenant, risks=risks)
 
     page = manager.get(reverse("admin:import", args=[record.id]))

@@ -2,6 +2,7 @@
 
 import json
 import random
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
@@ -22,6 +23,7 @@ from django.utils import timezone
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from exports.choices import Operator
+from exports.import_settings import ImportSettings
 from exports.models import ContactImport, ContactWrite, Tenant
 from tests.support.audit import find_violations
 from tests.support.clock import Clock, control_clock
@@ -84,7 +86,7 @@ class Crm:
 
     def post_file(self, write: Write) -> Any:
         client = self.client
-        query = urlencode({"mode": write.kind, "as_of": write.time.isoformat()})
+        query = urlencode({"mode": write.kind, "as_of": write.time.isoformat(), "feed": "CRM"})
         media_type = "application/jsonl" if write.is_json_lines else "text/csv"
         url = client.post(f"/api/v1/imports/?{query}", write.format(), media_type)["Location"]
         run_imports()
@@ -210,16 +212,30 @@ def draw_unreliable_write(chance: random.Random, stale: Rows, now: datetime) -> 
 
 
 def expect_flags(arrived: list[Write], opt_out: str) -> dict[str, str]:
-    """Return each person's last flag to arrive that was either an imported opt-out or the newest so far."""
-    flags = {}
+    """Return each person's last flag to arrive that was either an imported opt-out or the newest so far.
+
+    A file changes no flag that only single writes have reported.
+    """
+    flags: dict[str, str] = {}
     newest: dict[str, datetime] = {}
+    reporters: defaultdict[str, set[str]] = defaultdict(set)
     for write in arrived:
+        reporter = "client" if write.kind in {"put", "patch"} else "feed"
         for person, values in write.rows.items():
             if "flag" not in values:
                 continue
+            flag, before = values["flag"], flags.get(person)
             newest[person] = max(write.time, newest.get(person, write.time))
-            if values["flag"] == opt_out or write.time == newest[person]:
-                flags[person] = values["flag"]
+            if write.time < newest[person] and flag != opt_out:
+                continue
+            if flag == opt_out:
+                if opt_out == "yes" or before == "yes" or reporters[person]:
+                    reporters[person].add(reporter)
+            elif reporter == "feed" and reporters[person] == {"client"}:
+                continue
+            elif flag or opt_out == "yes":
+                reporters[person].clear()
+            flags[person] = flag
     return flags
 
 
@@ -451,10 +467,10 @@ def test_late_opt_out_revives_nobody_but_reaches_a_contact_that_was_added_again(
     assert read_values(marked_crm.tenant, "consent") == {"b": "no"}
 
 
-def test_mark_costs_an_import_no_statement(marked_crm: Crm) -> None:
+def test_mark_costs_an_import_few_statements(marked_crm: Crm) -> None:
     def count_statements() -> int:
         marked_crm.send(Write("full", consents(a="yes", b="yes")))
-        queue(marked_crm.tenant, "external_id,consent\na,no\nb,yes\n")
+        queue(marked_crm.tenant, "external_id,consent\na,no\nb,yes\n", settings=ImportSettings(feed_name="CRM"))
         with CaptureQueriesContext(connections["api"]) as statements:
             run_imports()
         assert read_values(marked_crm.tenant, "consent")["a"] == "no"
@@ -463,7 +479,7 @@ def test_mark_costs_an_import_no_statement(marked_crm: Crm) -> None:
     with_mark = count_statements()
     marked_crm.tenant.contact_fields.update(opt_out_value="", opt_out_purposes=[])
 
-    assert 0 < with_mark <= count_statements()
+    assert 0 < with_mark <= count_statements() + 3  # It reads and writes the reports, and parses the whole row.
 
 
 def test_database_refuses_impossible_states_of_an_import() -> None:

@@ -31,9 +31,9 @@ def test_mapping_keeps_the_users_marks_and_leaves_existing_fields_alone(manager:
     assert read_marks(tenant) == {"consent": "", "do_not_call": "", "robinson": "true"}
 
 
-def test_unattended_import_sets_no_mark(tenant: Tenant) -> None:
-    import_text(tenant, FILE, "--add-fields")
-    assert read_marks(tenant) == {"consent": "", "do_not_call": "", "robinson": ""}
+def test_unattended_import_marks_a_refusal_but_no_consent(tenant: Tenant) -> None:
+    import_text(tenant, FILE, "--add-fields", "--answer=opt_out:Robinson=none")
+    assert read_marks(tenant) == {"consent": "", "do_not_call": "true", "robinson": ""}
 
 
 def test_field_pages_set_the_mark_with_the_chosen_or_suggested_purposes(manager: RoleClient, tenant: Tenant) -> None:

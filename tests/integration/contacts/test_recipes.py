@@ -17,9 +17,9 @@ from django.utils import timezone
 from config.dev.partner import PartnerAccount
 from exports.models import ClientScope, ContactImport, Hold, Sync, Tenant
 from exports.support.network import LOOPBACK_NETWORKS
-from tests.support.console.pages import submit_form
+from tests.support.console.pages import sign_in_as, submit_form
 from tests.support.constants import ALIASES
-from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports
+from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports, upload_text
 from tests.support.dependencies import require_program
 from tests.support.docs.pages import get_example
 from tests.support.factories import ApiTestClientFactory, ContractFactory, DestinationFactory, ExportFactory
@@ -178,8 +178,8 @@ def test_salesforce_recipe_posts_only_a_fresh_file(acme: Organization, live_serv
         f'"{str(name == "Berg").lower()}","false"'
         for number, name in enumerate(NAMES)
     ]
-    import_text(acme.tenant, "\n".join([header, *rows]), "--full", "--add-fields")
-    import_text(acme.tenant, "\n".join([header, rows[0]]), "--map=DoNotCall=", "--map=HasOptedOutOfEmail=")
+    manager = sign_in_as("Contact managers", acme.tenant)
+    preview_and_confirm(manager, upload_text(manager, "\n".join([header, *rows])))
     time.sleep(1)  # The script dates its file in whole seconds, and it must be the newer one.
     (tmp_path / "result.csv").write_text("\n".join([header, *rows[1:]]))
     sf = tmp_path / "sf"
@@ -192,7 +192,7 @@ def test_salesforce_recipe_posts_only_a_fresh_file(acme: Organization, live_serv
     assert run_script(script, tmp_path, **variables) != 0
     run_imports()
 
-    assert ContactImport.objects.count() == 3
+    assert ContactImport.objects.count() == 2
     assert acme.receive("family_name postal_code", is_no("donotcall")) == [f"{name} 01067" for name in NAMES[2:]]
 
 
@@ -278,12 +278,12 @@ def test_warehouse_recipe_replaces_the_table_or_nothing(acme: Organization, crm:
     assert acme.receive("family_name") == NAMES
 
 
-def test_nightly_file_recipe_states_its_age_opt_out_and_date_format(acme: Organization, tmp_path: Path) -> None:
+def test_nightly_file_recipe_states_its_age_and_inherits_the_mapping(acme: Organization, tmp_path: Path) -> None:
     file = tmp_path / "crm.csv"
     file.write_text("id,last_name,Do not mail,birthday\n1,Adler,No,03/04/1991\n2,Berg,Yes,\n")
     earlier = "id,last_name,Do not mail,birthday\n1,Adler,No,\n2,Berg,No,\n"
-    import_text(acme.tenant, earlier, "--add-fields", "--as-of=2023-01-01T00:00:00Z")
-    import_text(acme.tenant, earlier, "--map=Do not mail=", "--date-order=mdy", "--as-of=2023-01-02T00:00:00Z")
+    import_text(acme.tenant, earlier, "--date-order=dmy", "--as-of=2023-01-01T00:00:00Z")
+    import_text(acme.tenant, earlier, "--map=Do not mail=", "--as-of=2023-01-02T00:00:00Z")
     os.utime(file, (0, 1_700_000_000))
     script = get_example(GUIDE, "import_contacts", "sh").replace("contact-exports", "printf '%s\\n'")
     output = subprocess.check_output(["/bin/sh", "-c", script], env={"FILE": str(file), "PATH": os.defpath}, text=True)

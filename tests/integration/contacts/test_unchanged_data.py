@@ -171,6 +171,7 @@ def assert_index_agrees_with_contacts() -> None:
     expected = defaultdict(set)
     for contact in Contact.all_objects.all():
         hashes = contact.email_hashes + contact.former_email_hashes + contact.phone_hashes + contact.near_hashes
+        hashes += contact.former_phone_hashes + contact.former_postal_hashes
         if contact.full_name_hash and contact.address_hash:
             hashes.append(contact.full_name_hash ^ contact.address_hash)
         for value in hashes:

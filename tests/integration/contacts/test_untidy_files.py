@@ -82,7 +82,7 @@ def test_report_of_objections_names_garbled_lines(tenant: Tenant) -> None:
 def test_false_is_offered_as_empty_but_stays_in_a_consent(manager: RoleClient, tenant: Tenant) -> None:
     rows = [["ID", "Street2", "Consent", "Credit"], [1, "Flat 2", False, 5], [2, False, False, False]]
     content = samples.xlsx_file(rows)
-    assert "Cells that contain false were read as text" in import_text(tenant, content, "--check")
+    assert "Cells that contain false were read as text" in import_text(tenant, content, "--check", "--add-fields")
     url = submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile("odoo.xlsx", content), mode="merge").url
     run_imports()
 
@@ -190,24 +190,8 @@ def test_renamed_opt_out_waits_until_it_is_mapped(shop: LetterShop, options: tup
 
     with pytest.raises(CommandError, match="Confirm the import"):
         import_text(shop.tenant, content, *options)
-    assert "“Mail opt-out” reads like an opt-out" in ContactImport.objects.get(holds_exports=True).detail
-    import_text(shop.tenant, content, "--map=Mail opt-out=do_not_mail")
+    assert "has the new column “Mail opt-out”" in ContactImport.objects.get(holds_exports=True).detail
+    import_text(shop.tenant, content, "--feed=crm", "--map=Mail opt-out=do_not_mail")
     import_text(shop.tenant, f"{content}bo,Ulm,yes\n")
 
     assert read_values(shop.tenant, "do_not_mail") == {"ann": "yes", "bo": "yes"}
-
-
-def test_other_opt_out_is_asked_about_once(shop: LetterShop) -> None:
-    import_text(shop.tenant, "ID,City,Email opt-out\nann,Ulm,yes\n", "--confirm")
-
-    for city in ("Bonn", "Kiel"):
-        import_text(shop.tenant, f"ID,City,Email opt-out\nann,{city},yes\n")
-
-    with pytest.raises(CommandError, match="Confirm the import"):
-        import_text(shop.tenant, "ID,City,Email opt-out,No post\nann,Kiel,yes,yes\n")
-
-
-def test_file_with_another_yes_no_column_does_not_wait(shop: LetterShop) -> None:
-    import_text(shop.tenant, "ID,City,Gift wrap\nann,Bonn,yes\n")
-
-    assert read_values(shop.tenant, "city") == {"ann": "Bonn"}

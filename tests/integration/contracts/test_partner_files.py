@@ -181,7 +181,7 @@ def test_approval_names_no_partner_of_another_tenant(api: Api) -> None:
 
 
 def test_approval_of_a_download_names_no_other_download(api: Api, tenant: Tenant) -> None:
-    file = 'name = "Print shop"\n[contract]\ncolumns = ["email"]\nconnection = { kind = "download" }'
+    file = FILE.partition("[contract.connection]")[0] + 'connection = { kind = "download" }'
     api.apply(file)
     assert approve(get_latest()) is ApprovalResult.RECORDED
 
@@ -222,6 +222,7 @@ def test_file_with_a_mistake_leaves_nothing_behind(api: Api) -> None:
     for old, new, message in (
         ("delimiter", "delimter", "contract.delimter: Unknown field."),
         ('"email"', '"emial"', "emial"),
+        ("purposes =", "# purposes =", 'write a line such as purposes = ["marketing_post"]'),
         ("user =", "usr =", "usr: Unknown field."),
         ('"Print shop"', "Print shop", "not a valid TOML file"),
         ("0 6 * * 1", "0 6 31 2 *", "schedules.0.cron: This never runs."),

@@ -17,6 +17,7 @@ from django.contrib.auth.models import User
 from django.db import connection, transaction
 
 from exports.contacts.locks import lock_links
+from exports.contacts.store import save_contacts
 from exports.imports.runner import import_file
 from exports.models import (
     Download,
@@ -36,7 +37,7 @@ from exports.transports.download.storage import FileUnreadableError
 from tests.support.audit import find_violations
 from tests.support.database.patches import patch_function
 from tests.support.downloads import CONTENT, SMALL_CHUNK_BYTES, PrintShop, expire, file_url
-from tests.support.factories import HoldFactory
+from tests.support.factories import ContactFieldFactory, HoldFactory
 from tests.support.privacy import erase, process_requests, suppress
 from tests.support.queries import reload
 from tests.support.roles import role
@@ -166,6 +167,19 @@ def test_download_waits_for_a_request_that_is_being_recorded(
     assert (received, Download.objects.count()) == ((CONTENT, 1) if leaks else (None, 0))
     assert PrivacyNotice.objects.exists() == leaks
     assert any("suppressed_contact_downloaded" in str(each) for each in find_violations()) == leaks
+
+
+def test_download_waits_for_an_opt_out_that_is_being_committed(local_worker: LocalWorker) -> None:
+    shop = PrintShop.create(purposes=["marketing_post"])
+    ContactFieldFactory.create(tenant=shop.destination.tenant, key="do_not_mail", type="boolean", opt_out_value="true")
+    job = shop.store(local_worker)
+    with transaction.atomic():
+        save_contacts(job.tenant_id, {"000001": {"do_not_mail": "yes"}})
+        download = local_worker.call(lambda: shop.download(job), "api")
+        wait_until_blocked(download)
+
+    assert download.result(WAIT_TIMEOUT_SECONDS) is None
+    assert not Download.objects.exists()
 
 
 CHANGES: dict[str, tuple[Callable[[ExportJob], object], Mutation]] = {

@@ -9,9 +9,10 @@ from typing import NamedTuple
 import pytest
 
 from exports.choices import IdentifierKind
-from exports.contacts.matching.identifiers import Details, Hasher, Identifiers
-from exports.contacts.matching.links import make_record
-from exports.contacts.matching.rules import find_common_kinds
+from exports.contacts.matching.details import Details
+from exports.contacts.matching.directory import make_record
+from exports.contacts.matching.identifiers import Hasher, Identifiers
+from exports.contacts.matching.records import find_common_kinds
 from tests.support.oracle.crm import Crm, Habits, Home, Record
 from tests.support.oracle.likeness import has_changed_beyond_recognition, is_near, looks_alike
 from tests.support.oracle.spelling import ADDRESS_KEYS, LOCALES, NAME_KEYS

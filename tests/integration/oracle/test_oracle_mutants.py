@@ -15,8 +15,10 @@ from psycopg import sql
 from exports.choices import IdentifierKind
 from exports.contacts import normalization
 from exports.contacts.fields import original_sql
-from exports.contacts.matching import rules
+from exports.contacts.matching import doubts, rules
 from exports.contacts.matching.effects import Effects
+from exports.contacts.matching.person import Person
+from exports.contacts.matching.records import Identifier, Lookup, Record, get_kinds, is_linked
 from exports.files.baseline import apply_contract_change
 from exports.files.source import ContactQuery
 from exports.privacy.disclosures import Disclosure
@@ -44,19 +46,19 @@ class Fault(NamedTuple):
     report: str
 
 
-def _learn_only_once(person: rules.Person, source: int, identifiers: set[rules.Identifier]) -> bool:
+def _learn_only_once(person: Person, source: int, identifiers: set[Identifier]) -> bool:
     is_new = source not in person.sources
     person.sources.setdefault(source, set(identifiers))
     return is_new
 
 
-def _look_up_only_exact_values(person: rules.Person, list_all: Any = rules.Person.list_lookups) -> list[rules.Lookup]:
+def _look_up_only_exact_values(person: Person, list_all: Any = Person.list_lookups) -> list[Lookup]:
     return [each for each in list_all(person) if each.hash not in person.get_hashes(IdentifierKind.NEAR)]
 
 
-def _link_any_match(_person: rules.Person, record: rules.Record, known: set[rules.Identifier], **_: bool) -> bool:
-    has_near = IdentifierKind.NEAR in rules.get_kinds(known & record.identifiers)
-    return has_near or rules.is_linked(known, record.identifiers, is_new=True)
+def _link_any_match(_person: Person, record: Record, known: set[Identifier], **_: bool) -> bool:
+    has_near = IdentifierKind.NEAR in get_kinds(known & record.identifiers)
+    return has_near or is_linked(known, record.identifiers, is_new=True)
 
 
 def _ignore_temporary_file(disclosure: Disclosure) -> bool:
@@ -115,32 +117,32 @@ FAULTS = {
         report="I11: the file has the unapproved rows",
     ),
     "a request forgets the addresses that a contact gains": Fault(
-        patch.object(rules.Person, "learn", _learn_only_once),
+        patch.object(Person, "learn", _learn_only_once),
         seed=2,
         report="I15: .* brought an erased person back",
     ),
     "a near match is sent": Fault(
-        patch.object(rules.Person, "list_lookups", _look_up_only_exact_values),
+        patch.object(Person, "list_lookups", _look_up_only_exact_values),
         seed=12,
         report="I15: the objectors .* are not left out",
     ),
     "a near match is linked": Fault(
-        patch.object(rules.Person, "_is_linked", _link_any_match),
+        patch.object(rules, "_is_person", _link_any_match),
         seed=2,
         report="I16: the stranger .* is linked to",
     ),
     "a namesake is sent": Fault(
-        patch("exports.contacts.matching.links.MAX_DOUBTS", 0),
+        patch("exports.contacts.matching.questions.MAX_DOUBTS", 0),
         seed=1,
         report="I15: the doubtful .* is sent despite {'name'",
     ),
     "a former email address is sent": Fault(
-        patch.object(rules, "MAX_DOUBTS", 0),
+        patch.object(doubts, "MAX_DOUBTS", 0),
         seed=1,
         report="I15: the doubtful .* is sent despite {'email'",
     ),
     "a loose key finds nobody": Fault(
-        patch.object(rules.Person, "_find_loose_matches", lambda *_: {}),
+        patch.object(rules, "find_loose_matches", lambda *_: {}),
         seed=1,
         report="I15: the doubtful .* is sent despite {'phone'",
     ),
@@ -150,7 +152,7 @@ FAULTS = {
         report="I16: .* was erased on a guess",
     ),
     "a placeholder links strangers": Fault(
-        patch("exports.contacts.matching.links.MIN_SHARING_NAMES", 100),
+        patch("exports.contacts.matching.directory.MIN_SHARING_NAMES", 100),
         seed=4,
         report="I15: the stranger .* is left out",
     ),

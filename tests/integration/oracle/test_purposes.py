@@ -42,7 +42,7 @@ FAULTS = {
         r"I14: no notice|\['I14 notice_missing",  # The audit can be the first to notice.
     ),
     "opt-out fields do not apply": (
-        patch("exports.files.source.list_opt_out_conditions", lambda *_: []),
+        patch("exports.files.source.list_opt_out_conditions", lambda *_, **__: []),
         "I11: the partner holds",
     ),
 }

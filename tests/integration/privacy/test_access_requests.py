@@ -1,13 +1,12 @@
 """The answer to an access request has all that is held about the person, and nothing about anyone else."""
 
 import json
-from uuid import uuid4
 
 import pytest
 
 from exports.contacts.store import save_contacts
 from exports.models import AuditEntry, Contact
-from tests.support.console.pages import submit_form, text_of
+from tests.support.console.pages import search_and_submit, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.factories import ApiTestClientFactory, ListFactory
@@ -51,7 +50,7 @@ def test_officer_downloads_one_readable_page_and_is_audited(shop):
     search = {"name": "Ann Adler", "street": "12 Mill Road", "postal_code": "06457"}
     assert "Anna Adler" in text_of(officer.post(SEARCH, search))
 
-    file = officer.post(SEARCH, {**search, "request_id": uuid4(), "contacts": get_number("ann")})
+    file = search_and_submit(officer, search, contacts=get_number("ann"))
 
     assert file["Content-Disposition"] == 'attachment; filename="personal-data.html"'
     page = file.content.decode()
@@ -110,7 +109,7 @@ def test_person_without_a_contact_learns_of_her_entry_and_request(shop):
     record_over_rest(shop, email="zoe@example.org", received_on="2024-05-03")
     record_over_rest(shop, email="zoe@example.org", name="Max Zander", received_on="2024-06-04")
 
-    file = shop.sign_in_as("Privacy officers").post(SEARCH, {"email": "zoe@example.org", "request_id": uuid4()})
+    file = search_and_submit(shop.sign_in_as("Privacy officers"), {"email": "zoe@example.org"})
 
     page = file.content.decode()
     assert [text for text in ("We found no record", "Bounces", "3 May 2024") if text not in page] == []
@@ -179,6 +178,6 @@ def test_undecided_request_with_her_name_and_email_address_is_shown(letter_shop)
 def test_download_needs_no_selection_if_a_stranger_only_mentions_her(letter_shop, email, status):
     upload(letter_shop, "ID,Name,Email,Notes", "bo,Bo Berg,bo@example.org,zoe@example.org")
 
-    response = letter_shop.sign_in_as("Privacy officers").post(SEARCH, {"email": email, "request_id": uuid4()})
+    response = search_and_submit(letter_shop.sign_in_as("Privacy officers"), {"email": email}, contacts=[])
 
     assert (response.status_code, "We found no record" in response.text) == (status, status == 200)

@@ -67,7 +67,7 @@ def test_erasure_needs_confirmation_if_several_contacts_share_an_email_address(
     refused = post(crm, kind="Erasure", email=ADDRESS).json()
     assert refused["code"] == "ConfirmationRequired"
     assert [each["external_id"] for each in refused["matches"]] == [ID, spouse.external_id]
-    assert not PrivacyRequest.objects.exists()
+    assert PrivacyRequest.objects.get().is_waiting_erasure
     assert post(crm, kind="Erasure", email=ADDRESS, contacts=[spouse.id]).status_code == 201
     assert list(Contact.all_objects.filter(external_id=None)) == [spouse]
 

@@ -7,7 +7,7 @@ from django.contrib.auth.models import Permission
 
 from config.dev.partner import PartnerAccount
 from exports.models import AuditEntry, Contact, PrivacyNotice
-from tests.support.console.pages import signed_in, text_of
+from tests.support.console.pages import fields_of, signed_in, text_of
 from tests.support.contacts import delete
 from tests.support.factories import (
     ContactFactory,
@@ -51,7 +51,7 @@ def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     number = Contact.objects.get(external_id=ID).id
     ((partner, delivery, data),) = download_disclosures(officer, ID)
     assert (partner, delivery) == (recipient.destination.name, "Delivered")
-    assert data.startswith("external_id, email")
+    assert data.startswith("ID, Email")
     audited = AuditEntry.objects.filter(action__in=("Viewed disclosure records", "Downloaded personal data"))
     assert [each.detail for each in audited] == [f"Contact numbers: {number}"] * 2
     assert "We found no contact" in text_of(officer.post(SEARCH, {"email": "nobody@example.org"}))
@@ -85,7 +85,8 @@ def test_match_is_compared_with_a_contact_that_a_merge_deleted(recipient: Recipi
     page = text_of(officer.get(f"{LIST}{objection.id}/"))
 
     old = f"deleted contact {merged.id} (confirmed)"
-    reasons = f"Same email address as entered Same phone number as {old} Similar to {old} Different name"
+    reasons = f"Same email address as entered Same phone number as {old} Similar to {old}"
+    reasons += " Found in “Email” Found in “Phone” Different name"
     assert reasons in page.partition("Ada Okafor")[2]
     assert "Marsh" not in page
 
@@ -99,10 +100,10 @@ def test_errors_are_shown_once(recipient: Recipient, officer: RoleClient) -> Non
 def test_erasure_removes_the_selected_contacts_and_no_others(recipient: Recipient, officer: RoleClient) -> None:
     ContactFactory.create(tenant=recipient.tenant, external_id="spouse", email=ADDRESS)
     duplicate = ContactFactory.create(tenant=recipient.tenant, external_id="duplicate", email=ADDRESS)
-    page = text_of(officer.post(SEARCH, {"external_id": ID}))
-    assert all(name in page for name in (ID, "spouse", "duplicate"))
+    found = officer.post(SEARCH, {"external_id": ID})
+    assert all(name in text_of(found) for name in (ID, "spouse", "duplicate"))
     selected = [Contact.objects.get(external_id=ID).id, duplicate.id]
-    form = {"external_id": ID, "request_id": uuid.uuid4(), "contacts": selected, "kind": "Erasure"}
+    form = fields_of(found, "confirmation") | {"contacts": selected, "kind": "Erasure"}
     assert "confirm that it cannot be undone" in text_of(officer.post(SEARCH, form))
     assert Contact.objects.filter(external_id=ID).exists()
     form["confirms_erasure"] = "on"

@@ -1,11 +1,11 @@
 """Tests that the console tells who got a person's data and who allowed it, and keeps colleagues' names from her."""
 
 import csv
-from uuid import uuid4
 
 import pytest
 
 from exports.models import AuditEntry, Contact
+from tests.support.console.pages import search_and_submit
 from tests.support.factories import ContractDecisionFactory
 from tests.support.letter_shop import ANN_AND_BOB, LetterShop, send_from_console
 from tests.support.people import post
@@ -52,9 +52,8 @@ def test_list_and_its_download_say_who_allowed_each_file(shop, page):
 
 def test_persons_own_download_has_the_purposes_and_names_no_colleague(shop):
     suppress(shop.tenant, external_id="ann")
-    form = {"external_id": "ann", "contacts": Contact.objects.get(external_id="ann").id, "request_id": uuid4()}
 
-    page = shop.sign_in_as("Privacy officers", username="petra").post("/admin/privacy-requests/search/", form)
+    page = search_and_submit(shop.sign_in_as("Privacy officers", username="petra"), {"external_id": "ann"})
     answer = post(shop, "privacy-requests/personal-data/", external_id="ann")
 
     assert "<td>Marketing by post</td>" in page.content.decode()

@@ -84,6 +84,11 @@ def has_her_email_as_text(shop):
     return {"email": "ann@example.org"}
 
 
+def has_her_number_with_a_label(shop):
+    upload(shop, "ID,Reach at", "ann,Mobile: +44 113 496 0002", "bo,Spouse: +44 113 496 0002")
+    return PHONE
+
+
 def has_several_emails_as_text(shop):
     upload(shop, "ID,Notes", "ann,ann@work.example;Ann@example.org", "bo,bo@example.org;bo@work.example")
     return {"email": "ann@example.org"}
@@ -97,6 +102,7 @@ DOUBTS = {
     has_no_country: "the number without its country",
     has_an_inherited_country: "the number without its country",
     has_her_number_as_text: "in a text field",
+    has_her_number_with_a_label: "in a text field",
     has_her_email_as_text: "in a text field",
     has_several_emails_as_text: "in a text field",
 }

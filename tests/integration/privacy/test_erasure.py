@@ -24,7 +24,6 @@ from exports.files.deltas import compose_comparison
 from exports.imports.runner import import_file
 from exports.imports.state.lifecycle import submit_import
 from exports.models import (
-    Contact,
     ContactImport,
     ContactImportChunk,
     ContractDraft,
@@ -35,7 +34,7 @@ from exports.models import (
 )
 from exports.privacy.requests import decide_match, dismiss_removal
 from reconciliation.recovery import recover
-from tests.support.console.pages import signed_in, text_of
+from tests.support.console.pages import search_and_submit, signed_in, text_of
 from tests.support.database.sessions import session, wait_until_blocked_by
 from tests.support.factories import (
     ContractDraftFactory,
@@ -134,15 +133,8 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert find_in_dump(stack) == VALUES
 
     officer = signed_in(UserFactory.create(tenants=[full.tenant], role="Privacy officers"))
-    form = {
-        "email": FORMER_ADDRESS,
-        "contacts": Contact.objects.get(external_id=PERSON["external_id"]).id,
-        "external_id": PERSON["external_id"],
-        "kind": "Erasure",
-        "confirms_erasure": "on",
-        "request_id": uuid.uuid4(),
-    }
-    page = officer.post("/admin/privacy-requests/search/", form)["Location"]
+    details = {"email": FORMER_ADDRESS, "external_id": PERSON["external_id"]}
+    page = search_and_submit(officer, details, kind="Erasure", confirms_erasure="on")["Location"]
     assert not ContactImportChunk.objects.exists()
     assert not find_in_dump(stack) & {PERSON[key] for key in ("notes", "birthday", "street", "family_name")}
     (notice,) = collect_notices(full)
@@ -225,16 +217,10 @@ def test_erasure_removes_personal_values_from_contract_drafts(recipient: Recipie
     ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms={"filters": [phones]})
     ContractDraftFactory.create(destination=recipient.destination, base_version=2, changes={"filters": [phones]})
     officer = signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
-    form = {
-        "external_id": PERSON["external_id"],
-        "contacts": Contact.objects.get(external_id=PERSON["external_id"]).id,
-        "kind": "Erasure",
-        "confirms_erasure": "on",
-        "request_id": uuid.uuid4(),
-    }
 
-    page = text_of(officer.post("/admin/privacy-requests/search/", form, follow=True))
+    erasure = search_and_submit(officer, {"external_id": PERSON["external_id"]}, kind="Erasure", confirms_erasure="on")
 
+    page = text_of(officer.get(erasure.url))
     assert ContractDraft.objects.get().changes == {"filters": [phones | {"values": ["+49 30 1234567"]}]}
     assert f"{recipient.destination}, version 2 Active" in page
     assert "version 1" not in page

@@ -15,7 +15,7 @@ from exports.imports.targets.field_changes import rename_field
 from exports.models import Contact, PrivacyRequest
 from exports.privacy.requests import record_objections
 from exports.privacy.subjects import Subject
-from tests.support.console.pages import text_of
+from tests.support.console.pages import get_choices, submit_form, text_of
 from tests.support.contacts import import_text
 from tests.support.crm import PAGES, TERMS, Crm, list_stored
 from tests.support.factories import (
@@ -103,11 +103,11 @@ def test_erasing_an_objector_after_a_merge_asks_again_and_erases_the_new_contact
     officer = crm.sign_in()
     url = f"{PAGES}{objection['id']}/erase/"
 
-    checked = officer.get(url).context["checked"]
-    page = officer.post(url, {"contacts": checked})["Location"]
+    offered = get_choices(officer.get(url), "contacts")
+    page = submit_form(officer, url, contacts=offered)["Location"]
     crm.named()
 
-    assert len(checked) == 2
+    assert len(offered) == 2
     assert list_stored() == set()
     assert crm.read(objection)["status"] == "Completed"
     assert "We found 2 contacts for this person, and deleted their values and identifiers." in text_of(

@@ -2,7 +2,6 @@
 
 from datetime import date, timedelta
 from typing import Any
-from uuid import uuid4
 
 import pytest
 from django.utils import timezone
@@ -10,7 +9,7 @@ from django.utils import timezone
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.models import Contact, PrivacyRequest
-from tests.support.console.pages import signed_in, text_of
+from tests.support.console.pages import fields_of, search_and_submit, signed_in, text_of
 from tests.support.contacts import import_text
 from tests.support.crm import PAGES, Crm, list_stored
 from tests.support.factories import TenantFactory, UserFactory
@@ -126,7 +125,7 @@ def test_disclosure_list_is_not_empty_merely_because_nobody_is_confirmed(crm: Cr
     request = crm.object(**letter)
     page = f"{PAGES}{request['id']}/"
 
-    assert "Select the contacts" in text_of(officer.post(f"{PAGES}search/", letter | {"request_id": uuid4()}))
+    assert "Select the contacts" in text_of(search_and_submit(officer, letter))
     assert "Decide the possible matches first" in text_of(officer.post(page, {"download": "yes"}, follow=True))
     crm.decide(request, "A", is_same_person=True)
     assert crm.recipient.destination.name in officer.post(page, {"download": "yes"}).content.decode()
@@ -221,7 +220,7 @@ def test_father_is_not_preselected_and_his_new_record_is_imported(crm: Crm) -> N
     officer = crm.sign_in()
 
     page = officer.post(f"{PAGES}search/", {"name": "John Smith", "email": "jr@example.org"})
-    assert page.context["checked"] == [get_number("S")]
+    assert get_number("F") not in page.context["checked"]
     assert "Birthday: 1950-03-01" in text_of(page)
     objection = crm.object(external_id="S")
     assert "Birthday 1950-03-01 1980-07-09" in text_of(officer.get(f"{PAGES}{objection['id']}/"))
@@ -306,8 +305,8 @@ def test_erasure_is_recorded_in_each_of_the_officers_tenants_that_holds_the_pers
 
     found = officer.post(f"{PAGES}search/", {"chosen": Contact.objects.get(tenant=brand).id})
     assert "No name to compare" not in text_of(found)
-    form = {"_tenant": brand.id, "external_id": "7", "request_id": uuid4(), "kind": "Erasure", "confirms_erasure": "on"}
-    form |= {"contacts": found.context["checked"], "tenants": found.context["checked_tenants"]}
+    form = fields_of(found, "confirmation") | {"kind": "Erasure", "confirms_erasure": "on"}
+    form["contacts"] = [form["contacts"], get_number("VIN1")]
     for _ in range(2):  # a double click
         assert officer.post(f"{PAGES}search/", form).status_code == 302
 

@@ -19,7 +19,7 @@ from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.service_urls import mailer_options
-from exports.contacts.matching.rules import MIN_SHARING_NAMES
+from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.contacts.store import save_contacts
 from exports.models import PrivacyNotice
 from exports.models.base import ClockTimestamp

@@ -1,7 +1,6 @@
 """*Find a person* follows the selected contacts into the user's other tenants, and follows nobody else (I15, I16)."""
 
 from typing import Any
-from uuid import uuid4
 
 import pytest
 
@@ -30,19 +29,12 @@ class Search:
         save_contacts(first.id, {"7": ANN | EMAIL})
         save_contacts(self.second.id, {"x": other})
         self._officer = signed_in(UserFactory.create(tenants=[first, self.second], role="Privacy officers"))
-        self._form = {"_tenant": first.id, **entered}
-        self._request_id = uuid4()
-        self.page = self._officer.post(f"{PAGES}search/", self._form)
+        self.page = self._officer.post(f"{PAGES}search/", {"_tenant": first.id, **entered})
 
     def erase(self, **changes: Any) -> Any:
         """Submit the page with what it has selected."""
-        shown = {
-            "contacts": self.page.context["checked"],
-            "tenants": self.page.context["checked_tenants"],
-            "unmatched": fields_of(self.page, "confirmation").get("unmatched", []),
-        }
-        erasure = {"request_id": self._request_id, "kind": "Erasure", "confirms_erasure": "on"}
-        return self._officer.post(f"{PAGES}search/", self._form | shown | erasure | changes)
+        form = fields_of(self.page, "confirmation") | {"kind": "Erasure", "confirms_erasure": "on"}
+        return self._officer.post(f"{PAGES}search/", form | changes)
 
 
 @pytest.mark.parametrize(
@@ -57,9 +49,11 @@ class Search:
 def test_erasure_reaches_a_tenant_that_has_only_other_details(entered: dict[str, str]) -> None:
     search = Search(ANN, entered)
     assert "as a contact of another organization" in text_of(search.page)
+    ann, other = Contact.objects.order_by("external_id").values_list("id", flat=True)
+    assert search.page.context["checked"] == [ann]
 
     for _ in range(2):  # a double click
-        assert search.erase().status_code == 302
+        assert search.erase(contacts=[ann, other]).status_code == 302
 
     assert (list_stored(), PrivacyRequest.objects.count()) == (set(), 2)
 

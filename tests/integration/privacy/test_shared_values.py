@@ -6,7 +6,7 @@ from unittest.mock import patch
 
 import pytest
 
-from exports.contacts.matching import links
+from exports.contacts.matching import directory
 from exports.contacts.store import save_contacts
 from exports.privacy.subjects import MAX_MATCHES
 from tests.support.constants import ALIASES
@@ -34,7 +34,7 @@ def test_rest_of_the_row_counts_and_no_sharer_is_loaded(partner, local_worker, s
         save_contacts(shop.tenant.id, {key: {"email": ""} for key in people})
     rows = [people["7"].keys(), people["7"].values(), *(make_person(number).values() for number in range(900, 920))]
 
-    with patch.object(links, "make_record", wraps=links.make_record) as loaded:
+    with patch.object(directory, "make_record", wraps=directory.make_record) as loaded:
         import_text(shop.tenant, "".join(",".join(row) + "\n" for row in rows), command="import_objections")
 
     assert loaded.call_count == 1

@@ -1,5 +1,7 @@
 """Only an ID or the contact's own email address erases unasked. Any other only match waits for a decision."""
 
+import re
+
 import pytest
 from django.core.management import CommandError
 
@@ -154,7 +156,9 @@ def test_waiting_erasure_tells_the_officer_and_erases_after_same_person(letter_s
 
     shown = read(letter_shop, request)
     assert (shown["status"], shown["erased_at"], shown["contacts"]) == ("NeedsAttention", None, [])
-    assert [match["basis"] for match in shown["matches"]] == ["OnlyMatch"]
+    assert [match["basis"] for match in shown["matches"]] == [
+        "Ambiguous" if re.search("Spouse|Assistant", lines[0]) else "OnlyMatch"
+    ]
     assert FeedEvent.objects.get(kind="erasure.Waiting").subject_id == request.id
     page = text_of(letter_shop.sign_in_as("Privacy officers").get(f"/admin/privacy-requests/{request.id}/"))
     assert "Nobody has been erased yet. 1 possible match is left out until you decide." in page

@@ -5,16 +5,17 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
 from exports.actions.change_contract import ApprovalResult
-from exports.actions.partner_files import NO_PURPOSES, apply_partner_file, export_partner
-from exports.actions.partner_format import PartnerFile
+from exports.actions.partner_files import NEEDS_PURPOSES, NO_PURPOSES, apply_partner_file, export_partner
+from exports.actions.partner_format import PartnerFile, PartnerFileError
 from exports.admin.partners.base import destination_url, version_url
+from exports.admin.partners.files import COPY_NEEDS_PURPOSES
 from exports.choices import BaselineChoice
 from exports.contracts.versions import load_versions, read_contract
 from exports.models import PrivacyNotice, PrivacyRequest
 from tests.support import contracts
 from tests.support.console.pages import fields_of, sign_in_with_all_roles, submit_form, text_of
 from tests.support.database.sessions import BackgroundCall, session, wait_until_blocked_by
-from tests.support.factories import ContractFactory
+from tests.support.factories import ContractFactory, DestinationFactory
 from tests.support.people import record_over_rest
 from tests.support.privacy import ALIASES
 from tests.support.roles import run_as
@@ -39,6 +40,11 @@ def choose_purposes(user, partner, *purposes):
     form = fields_of(user.get(url)) | {"purposes": purposes}
     assert user.post(url, form).status_code == 302
     return destination_url(partner, "contract_review")
+
+
+def apply(club, text, name="", **options):
+    file = PartnerFile.parse(text, name=name)
+    return run_as("api", apply_partner_file, club.tenant, file, author=contracts.ANN, **options)
 
 
 @pytest.mark.usefixtures("shop")
@@ -146,15 +152,26 @@ def test_editor_preselects_no_purpose_and_proposes_no_contract_that_has_lost_the
     assert load_versions(club.partners["mailing"]).proposed is None
 
 
-def test_partner_file_without_purposes_keeps_those_of_the_partner_and_gives_a_new_one_none(club):
+def test_partner_file_without_purposes_keeps_those_of_the_partner(club):
     text = export_partner(club.partners["calls"])
     without = text.replace(f'purposes = [\n    "{PHONE}",\n]\n', "")
     assert without != text
 
-    def apply(text, name=""):
-        return run_as("api", apply_partner_file, club.tenant, PartnerFile.parse(text, name=name), author=contracts.ANN)
+    assert not apply(club, without).is_changed
+    assert apply(club, text.replace(PHONE, SERVICE)).version.purposes == [SERVICE]
 
-    assert not apply(without).is_changed
-    added = apply(without, "other")
-    assert (added.version.purposes, NO_PURPOSES in added.notes) == ([], True)
-    assert apply(text.replace(PHONE, SERVICE)).version.purposes == [SERVICE]
+
+def test_contract_without_purposes_can_be_changed_by_a_file_but_starts_no_other(club, shop):
+    text = export_partner(shop)
+    DestinationFactory.create(tenant=club.tenant, name="no contract yet")
+
+    for name, is_dry_run in (("new", True), ("new", False), ("no contract yet", False)):
+        with pytest.raises(PartnerFileError) as refused:
+            apply(club, text, name, is_dry_run=is_dry_run)
+        assert str(refused.value) == NEEDS_PURPOSES
+    copied = submit_form(sign_in_with_all_roles(club.tenant), destination_url(shop, "copy"), name="new")
+    assert COPY_NEEDS_PURPOSES in text_of(copied)
+    assert not club.tenant.destinations.filter(name="new").exists()
+
+    changed = apply(club, text.replace("contacts-", "people-"))
+    assert (changed.is_changed, changed.version.purposes, NO_PURPOSES in changed.notes) == (True, [], True)

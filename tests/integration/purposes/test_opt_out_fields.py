@@ -70,6 +70,35 @@ def test_field_is_not_applied_to_a_file_that_sends_or_selects_it(club, terms, co
     assert club.receive("shop", *conditions) == sent
 
 
+def test_invalid_value_in_a_sent_field_leaves_the_person_out_of_the_files_that_it_covers(club):
+    club.add_mark("stop", "true", [PHONE], ann="DNC", bob="yes")
+    columns = ["external_id", {"field": "stop", "format": "boolean", "value": "Y/N"}]
+    club.add_partner("centre", purposes=[PHONE], columns=columns)
+    club.add_partner("bank", purposes=[SERVICE], columns=columns, max_invalid_percent=100)
+    job = club.start("centre")
+    club.worker.run(job)
+    officer = club.sign_in_as("Privacy officers")
+
+    (file,) = (club.account.directory / "centre").glob("*.csv")
+    assert file.read_text() == "external_id,stop\nbob,Y\ncem,\n"
+    assert club.receive("bank") == MEMBERS
+    contact = text_of(officer.get(f"/admin/contacts/{Contact.objects.get(external_id='ann').id}/"))
+    assert "centre No The partner gets an opt-out field, and could not obey this value. Stop is “DNC”" in contact
+    assert "Invalid values in Stop" in text_of(officer.get(f"{EXPORTS}{job.id}/change/"))
+
+
+def test_delta_removes_those_with_invalid_values_and_their_correction_holds_no_file(club):
+    rows = _add_members(club, opted_out=0)
+    delta = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", "stop"]}
+    club.add_partner("centre", purposes=[PHONE], **delta)
+    club.receive("centre")
+
+    save_contacts(club.tenant.id, {name: {"stop": "DNC"} for name in rows})
+    assert club.receive("centre") == set()
+    save_contacts(club.tenant.id, {name: {"stop": "yes"} for name in rows})
+    assert club.receive("centre") == set(rows)
+
+
 def test_pages_say_which_field_left_the_person_out(club):
     club.add_mark("do_not_mail", "true", [POST], ann="yes")
     job = club.start("mailing")

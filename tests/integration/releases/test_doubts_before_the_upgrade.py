@@ -7,7 +7,8 @@ from unittest.mock import patch
 import pytest
 
 from exports.choices import IdentifierKind
-from exports.contacts.matching.identifiers import Details, get_hasher
+from exports.contacts.matching.details import Details
+from exports.contacts.matching.identifiers import get_hasher
 from exports.imports.applying.rehashing import rehash_contacts
 from exports.models import ClientScope, Contact, ContactStore, Tenant
 from exports.sql import execute
@@ -46,6 +47,16 @@ WITH field AS (UPDATE contact_fields SET type = 'email' WHERE key = 'notes')
 UPDATE contacts SET originals[7] = %(stored)s, normalized[7] = %(stored)s,
                     email_hashes = email_hashes || %(hashes)s::bigint[]
 WHERE external_id = 'ann'
+"""
+ADD_HISTORIES = """
+WITH contact AS (
+    INSERT INTO contacts (id, tenant_id, id_hash, external_id, first_revision, former_email_hashes)
+    SELECT number, tenant_id, number, external_id, first_revision, former::bigint[] FROM contact_stores,
+    (VALUES (1001, 'passed on', 1, '{}'), (1002, 'other address', 0, '{7}'), (1003, 'changed', 0, '{}'),
+            (1004, NULL, 0, '{}'), (1005, 'unchanged', 0, '{}')) given (number, external_id, first_revision, former)
+    RETURNING id, tenant_id)
+INSERT INTO former_identifiers (contact_id, last_revision, tenant_id, originals, normalized)
+SELECT id, 1, tenant_id, '{}', '{}' FROM contact WHERE id IN (1003, 1004)
 """
 LEFT_OUT = """
 SELECT external_id
@@ -99,12 +110,24 @@ def test_unstored_address_from_a_further_field_erases_nobody_unasked(stack, admi
         assert not ann.exists()
 
 
+@pytest.mark.soak
+def test_contacts_with_a_trace_of_other_identifiers_are_flagged(stack, admin_url, settings):
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "3.0.0.sql") as database:
+        execute(ADD_HISTORIES)
+
+        manage(database, "migrate")
+
+        flagged = Contact.all_objects.filter(id__gt=1000, may_be_reused=True).values_list("id", flat=True)
+        assert set(flagged) == {1001, 1002, 1003}
+
+
 @pytest.mark.soak_except("postal")
 @pytest.mark.parametrize("kind", ["postal", "name_postal", "request"])
 def test_keys_of_garbled_text_still_find_their_contact(partner, local_worker, kind):
     shop = LetterShop(partner, local_worker, {}, columns=["external_id"])
     letter = {"name": "Ãœmit Ã‡elik", "street": "Ãœlweg 5", "postal_code": "10115"}
-    with patch("exports.contacts.matching.identifiers._repair", lambda details: details):
+    with patch("exports.contacts.matching.identifiers.repair", lambda details: details):
         upload(shop, POSTAL, "umit,Ãœmit,Ã‡elik,Ãœlweg 5,10115", BO)
         if kind == "request":
             record_over_rest(shop, **letter)

@@ -6,7 +6,7 @@ An edit must not undo a privacy request or change the meaning of a selection.
 import pytest
 
 from exports.contacts.fields import get_fields
-from exports.contacts.matching.rules import MIN_SHARING_NAMES
+from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.contacts.store import save_contacts
 from exports.models import ContactImport, ContractDraft, ImportStatus, Selection
 from tests.support.console.pages import EXPORTS, sign_in_as, submit_form

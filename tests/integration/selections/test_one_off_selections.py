@@ -75,6 +75,7 @@ def test_unknown_contact_ids_are_listed_in_the_response(german_partner: GermanPa
     assert body["selection"] == {
         "conditions": [],
         "one_row_per": None,
+        "is_stop_file": None,
         "listed_count": 0,
         "unknown_count": 2,
         "erased_count": 0,

@@ -10,7 +10,7 @@ from typing import get_args
 from uuid import uuid4
 
 from exports.choices import AUTOMATIC_HOLDS, FieldRole, FieldType
-from exports.contacts.matching.rules import MIN_SHARING_NAMES
+from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.delivery.evidence import Evidence, NotPublishedReason
 from exports.feed_kinds import FeedKind
 from exports.files.contact_set import PART_SIZE, ContactSet

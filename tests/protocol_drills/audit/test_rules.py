@@ -96,8 +96,8 @@ def privacy_request(kind: str, related: str = CONFIRMED_LINK) -> str:
     return f"""
     WITH contact AS (
         INSERT INTO contacts (id, tenant_id, external_id, id_hash, email_hashes, mention_hashes, district_hash,
-                              former_email_hashes)
-        SELECT 1 << 30, tenant_id, 'planted', 1, '{{2}}', '{{4}}', 6, '{{8}}'
+                              former_email_hashes, former_phone_hashes, former_postal_hashes)
+        SELECT 1 << 30, tenant_id, 'planted', 1, '{{2}}', '{{4}}', 6, '{{8}}', '{{10}}', '{{48}}'
         FROM export_jobs WHERE id = %(job)s RETURNING *),
     related AS ({related}),
     file AS (INSERT INTO exported_contacts (part, attempt_id, members) VALUES (1 << 14, %(attempt)s, '\\x01'))
@@ -149,6 +149,11 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
         (valid_histories.delivering, privacy_request("Objection", loose_key("mention", 4))),
         (valid_histories.delivering, privacy_request("Objection", loose_key("district", 6))),
         (valid_histories.delivering, privacy_request("Objection", loose_key("mention", 8 ^ 1))),
+        (valid_histories.delivering, privacy_request("Objection", loose_key("phone", 10))),
+        (
+            valid_histories.delivering,
+            privacy_request("Objection", f"{loose_key('name', 16)}, (32, %(job)s, 0, 'postal')"),
+        ),
     ],
     "match_beyond_its_kind": [
         (valid_histories.delivering, privacy_request("Erasure", link("Confirmed", "OnlyMatch"))),

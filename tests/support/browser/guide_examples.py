@@ -249,6 +249,7 @@ def handle_letter(page: Page) -> None:
     navigate(page, "Privacy requests", "Find a person")
     fill(page, {"Name": "Margaret Thornton", "Postal code": "LS8 4DE", "Street": "7 Orchard Lane"})
     submit(page, "Search")
+    page.get_by_role("checkbox", name="Margaret Thornton").check()
     save(page, "privacy-search", find_card(page, "Enter what you know"), find_card(page, "Who received the data"))
     fill(page, {"Reference": "Letter 114"})
     submit(page, "Record objection")

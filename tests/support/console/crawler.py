@@ -13,6 +13,7 @@ from django.urls import NoReverseMatch, reverse
 
 from exports.admin.exports.cancel import outcome_url
 from exports.admin.exports.filter_form import TABS
+from exports.contacts.reports import find_reports, read_contacts
 from exports.models import (
     CancellationRequest,
     Client,
@@ -24,6 +25,7 @@ from exports.models import (
     DestinationContract,
     ExportAttemptEvent,
     ExportJob,
+    Feed,
     FeedEvent,
     Hold,
     IdentifierList,
@@ -231,10 +233,13 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
     yield "file_sync_new", reverse("admin:file_sync_new", query={"engine": "sftp"})
     if sync := Sync.objects.filter(tenant=tenant, engine="https").first():
         yield "file_sync_edit", reverse("admin:file_sync_edit", args=[sync.pk])
+    if report := find_reports(tenant.id).first():
+        yield "opt_out_end", reverse("admin:opt_out_end", args=[read_contacts(report).min(), report.field_id])
     pages: dict[Any, tuple[str, ...]] = {
         Contact: ("exports_contact_change",),
-        ContactField: ("field_edit", "field_narrow", "field_delete"),
-        ContactImport: ("import", "import_mapping", "import_problem_rows"),
+        ContactField: ("field_edit", "field_narrow", "field_answer", "field_delete"),
+        ContactImport: ("import", "import_mapping", "import_feed", "import_problem_rows"),
+        Feed: ("feed", "feed_edit", "feed_answer", "feed_forget"),
         IdentifierList: (
             "list",
             "list_near_matches",

@@ -19,6 +19,7 @@ from tests.support.factories import (
     ContactFactory,
     DestinationFactory,
     ExportFactory,
+    FeedFactory,
     HoldFactory,
     ImportFactory,
     ListFactory,
@@ -76,7 +77,9 @@ class PageData:
         UserFactory.create(tenants=[self.tenant])
         ScheduleFactory.create(destination=self.destination)
         run_as("api", run_schedules.run)
-        ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
+        FeedFactory.create(
+            tenant=self.tenant, reported=ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
+        )
         request = suppress(self.tenant, external_id=uuid.uuid4().hex)
         PrivacyNoticeFactory.create(request=request, destination=self.destination)
         SyncFactory.create(

@@ -115,7 +115,7 @@ class _FormParser(HTMLParser):
             self.options.setdefault(name, []).append(str(attributes.get("value")))
         if kind not in {"radio", "checkbox"} or "checked" in attributes:
             value = str(attributes.get("value") or ("on" if kind == "checkbox" else ""))
-            if kind == "checkbox":
+            if kind in {"checkbox", "hidden"}:
                 self.ticked.setdefault(name, []).append(value)
             ticked = self.ticked.get(name, [])
             self.values[name] = ticked if len(ticked) > 1 else value
@@ -173,6 +173,12 @@ def submit_form(web_client: RoleClient, path: str, **values: object) -> Any:
     opened = web_client.get(path)
     assert opened.status_code == 200, opened.status_code
     return web_client.post(path, {**fields_of(opened), **values})
+
+
+def search_and_submit(officer: RoleClient, details: dict[str, Any], **choices: object) -> Any:
+    """Find a person, and submit the results' form as the page rendered it, apart from `choices`."""
+    path = "/admin/privacy-requests/search/"
+    return officer.post(path, {**fields_of(officer.post(path, details), "confirmation"), **choices})
 
 
 def submit_and_confirm(web_client: RoleClient, path: str, **values: object) -> Any:

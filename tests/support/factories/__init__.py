@@ -18,6 +18,7 @@ from tests.support.factories.batches import BatchState, ExportBatchFactory
 from tests.support.factories.contacts import (
     ContactFactory,
     ContactFieldFactory,
+    FeedFactory,
     ImportFactory,
     ListFactory,
     PrivacyNoticeFactory,
@@ -80,6 +81,7 @@ __all__ = [
     "ExportFactory",
     "ExportedContactsFactory",
     "FeedEventFactory",
+    "FeedFactory",
     "HeartbeatFactory",
     "HoldFactory",
     "ImportFactory",

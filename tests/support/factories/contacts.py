@@ -7,21 +7,28 @@ from typing import Any
 import factory
 from django.utils import timezone
 from factory.django import DjangoModelFactory
+from pyroaring import BitMap64
 
 from exports.choices import FieldType, ListKind
-from exports.contacts.fields import add_field, mark_opt_out
+from exports.contacts.fields import add_field, get_fields, mark_opt_out
 from exports.contacts.lists import create_list
+from exports.contacts.reports import save_contacts_of
 from exports.contacts.store import save_contacts
+from exports.import_settings import ImportSettings
+from exports.imports.mapping.refusals import ask_about_columns
 from exports.imports.runner import import_file
 from exports.models import (
     Contact,
     ContactField,
     ContactImport,
+    Feed,
     IdentifierList,
     ImportTarget,
+    OptOutReport,
     PrivacyNotice,
     Sync,
 )
+from exports.models.feeds import COMMAND_LINE
 from exports.models.imports import StallCause
 from exports.purposes import MARKETING
 from tests.support.factories.accounts import TenantFactory
@@ -60,6 +67,31 @@ class ContactFactory(DjangoModelFactory[Contact]):
         external_id = values.pop("external_id")
         save_contacts(tenant.id, {external_id: values})
         return Contact.objects.get(tenant=tenant, external_id=external_id)
+
+
+class FeedFactory(DjangoModelFactory[Feed]):
+    """Creates a script's feed with an open question. With `reported`, it has reported that contact's opt-out."""
+
+    class Meta:
+        model = Feed
+        skip_postgeneration_save = True
+
+    tenant = factory.SubFactory(TenantFactory)
+    name = factory.Sequence("Nightly file {}".format)
+    senders = factory.LazyFunction(lambda: [COMMAND_LINE])
+    header = factory.LazyFunction(lambda: ["ID", "Mail", "DNC"])
+    settings = ImportSettings(id_column="ID", columns={"Mail": "email", "DNC": ""})
+    open_questions = factory.LazyFunction(lambda: ask_about_columns(["DNC"], [], ["DNC"]))
+
+    @factory.post_generation
+    def reported(self, _create: bool, contact: Contact | None) -> None:  # noqa: FBT001 - factory_boy's signature
+        if contact is None:
+            return
+        field = get_fields(self.tenant_id).get("moved_abroad") or ContactFieldFactory.create(
+            tenant=self.tenant, key="moved_abroad", type="boolean", opt_out_value="true"
+        )
+        save_contacts(self.tenant_id, {contact.external_id: {field.key: "yes"}})
+        save_contacts_of(OptOutReport(field=field, feed=self), BitMap64([contact.id]))
 
 
 class ImportFactory(DjangoModelFactory[ContactImport]):

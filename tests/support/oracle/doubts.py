@@ -12,7 +12,8 @@ from tests.support.oracle.spelling import ADDRESS_KEYS, Name
 
 def check_doubts(product, crm):
     """Check that each doubtful record is left out, is neither linked nor erased, and returns after "Someone else"."""
-    for make_doubt in (_move, _change_email, _lose_street, _lose_country, _note_email, _note_phone):
+    changes = (_move, _change_email, _lose_street, _lose_country, _note_email, _note_phone, _change_phone, _label_phone)
+    for make_doubt in changes:
         record = crm.add_newcomer()
         versions, subject = make_doubt(record, crm)
         request_id = _ask_for_erasure(product, versions, subject)
@@ -58,6 +59,15 @@ def _move(record, crm):
 
 def _change_email(record, _crm):
     return [record, _with(record, email=Cell(f"new.{record.person.email}"))], {"email": record.person.email}
+
+
+def _change_phone(record, _crm):
+    return [record, _with(record, phone=Cell())], {"phone": record.person.phone}
+
+
+def _label_phone(record, _crm):
+    phone = record.person.phone
+    return [_with(record, phone=Cell(), notes=as_text(f"Mobile: {phone}"))], {"phone": phone}
 
 
 def _lose_street(record, crm):

@@ -252,7 +252,7 @@ class Association:
     def download(self) -> None:
         file = self.rng.choice([file for file in self.partners[2].files if not file.has_arrived])
         content = self.product.download(file.id, is_recipient=True)
-        objectors = file.people & self._list_objectors(file.version)
+        objectors = file.people - self._select(file.version)  # Including those who have opted out.
         self.log(f"download of {file.people}: {content!r}")
         if content is None:
             assert objectors, "I13: a download was refused without a cause"

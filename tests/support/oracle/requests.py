@@ -102,13 +102,13 @@ class Request:
     def may_leave_out(self, stranger: Record, history: Collection[Record]) -> bool:
         """Return whether a stranger's record has a suspect's ID or email address, or looks like a suspect.
 
-        So may one that has the letter's name, or once had the entered email address.
+        So may one that has the letter's name, or once had what was entered.
         """
         if self._is_released(stranger):
             return False
         if self.letter and may_be_namesakes(stranger, self.letter):
             return True
-        if any(each.id == stranger.id and self.entered in each.emails for each in history):
+        if any(each.id == stranger.id and self._has_entered(each) for each in history):
             return True
         return any(
             stranger.person is each.person
@@ -117,6 +117,11 @@ class Request:
             or looks_alike(stranger, each)
             for each in self._list_suspects(history)
         )
+
+    def _has_entered(self, record: Record) -> bool:
+        if self.letter:
+            return may_be_namesakes(record, self.letter) and looks_alike(record, self.letter)
+        return self.entered in record.details
 
     def _list_suspects(self, history: Collection[Record]) -> list[Record]:
         """Return all records of the person, and of those who could be linked. Nothing is learned from a lookalike."""

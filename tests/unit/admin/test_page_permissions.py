@@ -17,7 +17,7 @@ ONLY_OWNERS = ()
 
 PAGES: dict[tuple[str, ...], dict[str, str]] = {
     tuple(GROUPS): {
-        "": "index switch_tenant attention attention_count health fields imports import lists list",
+        "": "index switch_tenant attention attention_count health fields imports import feed lists list",
         "exports_": "cancellationrequest_changelist delivery_changelist destinationcontract_change schedule_change",
         "exports_hold_": "end",
         "exports_destination_": "change count file",
@@ -32,17 +32,20 @@ PAGES: dict[tuple[str, ...], dict[str, str]] = {
     ("Reconciliation staff",): {"exports_exportjob_": "reconcile correct answer"},
     (DOWNLOADERS, OFFICERS, MANAGERS): {
         "exports_contact_": "changelist change",
-        "import_": "mapping problem_rows",
+        "import_": "mapping problem_rows feed",
+        "feed_": "edit",
         "list_": "near_matches released",
     },
     (OFFICERS,): {
         "privacy_": "requests request search decisions erase lift widen narrow dismiss_notice dismiss_removal",
+        "": "feed_forget opt_out_end",
         "field_": "narrow",
         "import_": "objections",
     },
     (MANAGERS,): {
         "import_": "new",
-        "field_": "new edit delete",
+        "feed_": "answer",
+        "field_": "new edit delete answer",
         "list_": "new upload recipients settings delete",
         "sync_": "new edit run delete",
         "file_sync_": "choice new edit",

@@ -9,9 +9,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from exports.choices import IdentifierKind
-from exports.contacts.matching.identifiers import Details, Hasher, find_emails
-from exports.contacts.matching.links import make_record
-from exports.contacts.matching.rules import find_common_kinds
+from exports.contacts.matching.details import Details
+from exports.contacts.matching.directory import make_record
+from exports.contacts.matching.emails import find_emails
+from exports.contacts.matching.identifiers import Hasher
+from exports.contacts.matching.records import find_common_kinds
 from exports.contacts.phones import find_phones, list_forms
 
 HASHER = Hasher(b"key")

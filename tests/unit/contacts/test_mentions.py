@@ -52,11 +52,34 @@ def test_distribution_list_is_no_mention(count, expected):
 
 
 @pytest.mark.parametrize(
+    ("text", "values"),
+    [
+        ("Mobile: +44 113 496 0002", ["+44 113 496 0002"]),
+        ("Tel.0113 496 0002", ["0113 496 0002"]),
+        ("Home phone - (202) 555-0123", ["(202) 555-0123"]),
+        ("202-555-0123 (home)", ["202-555-0123"]),
+        ("MÓVIL 612 34 56 78", ["612 34 56 78"]),
+        ("Work +44 113 496 0002, cell +44 7400 123456", ["+44 113 496 0002", "+44 7400 123456"]),
+        ("E-mail: home@work.example", ["home@work.example"]),
+        ("ann@example.org; n/a", ["ann@example.org"]),
+        ("Ann Adler <ann@example.org>", ["ann@example.org"]),
+        ("Ann Adler <ann1980@example.org>", ["ann1980@example.org"]),
+        ('"Adler, Ann" <ann@example.org>', ["ann@example.org"]),
+    ],
+)
+def test_label_or_name_does_not_hide_a_mention(text, values):
+    assert [mention.strip() for mention in list_mentions([text])] == values
+
+
+@pytest.mark.parametrize(
     "text",
     [
         *("ann@example.org, who referred him", "05.12.2019; 06.12.2019", "12 345 678,90", "52.520008, 13.404954"),
         *("Ask ann@example.org", "@ann", "Call 0113 496 0002", "01134960002", "2025550123", "0030123456"),
         *("05.12.2019", "05/12/2019", "5 12 2019", "2019-12-05", "05.12.2019 10:30", "06457-7792", "0.123456789"),
+        *("Spouse: +44 113 496 0002", "Spouse mobile +44 113 496 0002", "Work: 05.12.2019", "Home: 06457-7792"),
+        *("Home work cell phone +44 113 496 0002", f"Mobile:{' ' * 80}+44 113 496 0002", "Homework +44 113 496 0002"),
+        *("Spouse: Max <max@example.org>", "He was referred to us by Ann <ann@example.org>", "Mobile: 01134960002"),
         *("2019 05 12", "2019/05/12", "2019-2020", "12 Mill Road"),
         *("123-45-6789", "2024-001234", "1.234.567,89", "192.168.100.200", "+5", "0" * 10_000 + "x", " " * 10_000),
     ],

@@ -17,6 +17,31 @@ def test_refusal_opts_out_with_yes(label: str) -> None:
     assert suggest_opt_out_value(label) is OptOutValue.YES
 
 
+@pytest.mark.parametrize(
+    ("label", "purposes"),
+    [
+        ("Do not contact by post", [Purpose.POST]),
+        ("No marketing via mail", [Purpose.POST, Purpose.EMAIL]),
+        ("npsp__Do_Not_Contact__c", MARKETING),
+        ("hs_email_optout", [Purpose.EMAIL]),
+        ("Opted out of email: Marketing Information", [Purpose.EMAIL]),
+    ],
+)
+def test_refusal_is_read_despite_a_namespace_or_a_neutral_word(label, purposes):
+    assert (suggest_opt_out_value(label), suggest(label)) == (OptOutValue.YES, list(purposes))
+
+
+@pytest.mark.parametrize(
+    "label",
+    [
+        *("No. Telephone", "No. Calls", "No of emails", "# calls", "Nº calls", "№ calls", "No téléphone"),
+        *("Has no email", "No contact information", "Unsubscribed by", "Opted out by phone"),
+    ],
+)
+def test_label_that_may_mean_something_else_is_no_refusal(label: str) -> None:
+    assert suggest_opt_out_value(label) is None
+
+
 @pytest.mark.parametrize("label", ["Postal consent", "SMS_Opt_In__c", "Accepts Email Marketing", "Subscribed"])
 def test_consent_opts_out_with_no(label: str) -> None:
     assert suggest_opt_out_value(label) is OptOutValue.NO

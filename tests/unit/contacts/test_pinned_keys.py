@@ -10,7 +10,9 @@ from pathlib import Path
 
 from nicknames import NickNamer
 
-from exports.contacts.matching.identifiers import Details, Hasher
+from exports.contacts.matching.details import Details
+from exports.contacts.matching.identifiers import Hasher
+from exports.contacts.matching.mentions import list_mentions
 from exports.contacts.matching.text import load_words
 
 PINS = Path(__file__).with_name("pinned_keys.jsonl")
@@ -58,3 +60,10 @@ def test_loose_keys_never_change() -> None:
 
     assert {contact.district_hash, *(hashes[0] for hashes in mentions)} <= {value for _kind, value in keys}
     assert digest(keys, contact.full_name_hash, HASHER.hash_listed_phones(["+79161234567"]).digits) == "4f2f86aa89"
+
+
+def test_labelled_mentions_have_the_keys_of_plain_ones() -> None:
+    labelled = list_mentions(["Ann Adler <ann@example.org>", "Mobile: 8 (916) 123-45-67", "+44 113 496 0002 (home)"])
+    plain = ["ann@example.org", "8 (916) 123-45-67", "+44 113 496 0002"]
+
+    assert list(map(HASHER.hash_mention, labelled)) == list(map(HASHER.hash_mention, plain))

@@ -29,10 +29,11 @@ _REFUSALS: Final[Mapping[Access, tuple[int, str]]] = {
     Access.EXPIRED: (410, "A file can be downloaded for one hour only."),
     Access.DELETED: (410, "The file no longer exists."),
     Access.CONTACT_SUPPRESSED: (409, "Someone in this file has objected since it was built."),
+    Access.OPTED_OUT: (409, "Someone in this file has opted out since it was built."),
     Access.DISABLED: (409, "Exports to this partner are disabled."),
     Access.HELD: (409, "Exports to this partner are paused. Try again when they resume."),
 }
-_NEEDS_NEW_FILE: Final = frozenset({Access.EXPIRED, Access.DELETED, Access.CONTACT_SUPPRESSED})
+_NEEDS_NEW_FILE: Final = frozenset({Access.EXPIRED, Access.DELETED, Access.CONTACT_SUPPRESSED, Access.OPTED_OUT})
 
 
 class DownloadView(ExportAction):
