@@ -16,8 +16,6 @@ from django.db import migrations
 from django.db.backends.base.schema import BaseDatabaseSchemaEditor
 from django.db.models import Case, When
 
-from exports.imports.mapping.refusal_hints import hints_at_refusal
-
 Run = dict[str, Any]
 
 FORMATS = ("id_column", "date_order", "default_country", "decimal_separator", "tag_separator", "null_marker")
@@ -94,9 +92,9 @@ class Draft:
             self.omissions = older.omissions | self.omissions
 
     def recall_ignored(self) -> None:
-        """Go on ignoring a column that the last file lacked, if it has come before or may leave people out."""
+        """Go on ignoring a column that the last file lacked, unless it came once with a name like "Balance 3 Jan"."""
         for name in sorted(self.ignored.keys() - set(self.header)):
-            if self.ignored[name] > 1 or hints_at_refusal(name):
+            if self.ignored[name] > 1 or not re.search(r"\d", name):
                 self.header.append(name)
                 if name in self.ignored_by_name:
                     self.settings["columns"] = self.settings.get("columns", {}) | {name: ""}
@@ -292,7 +290,8 @@ def build_feeds(apps: Apps, _schema_editor: BaseDatabaseSchemaEditor) -> None:
         scope.drop_superseded()
 
         for draft in scope.drafts:
-            draft.recall_ignored()
+            if scope.has_shared_mappings:
+                draft.recall_ignored()
             sender = read_sender(draft.last)
             upload = draft.last_upload or {"name": "", "mode": ""}
             feed = feeds.create(
