@@ -65,14 +65,18 @@ class _FieldReports:
         """Note the value that the reporter has just written."""
         field = self.field
         index = field.position - 1
-        if saved.normalized[index] == field.opt_out_value:
-            # Many systems say "no consent" of everyone whom they never asked. That withdraws nothing.
-            was_yes = saved.before.normalized[index] == OptOutValue.YES
-            if field.opt_out_value == OptOutValue.YES or was_yes or self.has(number):
-                self.own.add(number)
-        elif not leaves_out(field, saved.originals[index], saved.normalized[index]):
+        before, after = saved.before.normalized[index], saved.normalized[index]
+        if not leaves_out(field, saved.originals[index], after):
             self.clear(number)
-        elif field.opt_out_value == OptOutValue.YES and not self.has(number):
+        elif field.opt_out_value == OptOutValue.NO:
+            # Many systems say "no consent" of everyone whom they never asked. That withdraws nothing.
+            if after == OptOutValue.NO and (before == OptOutValue.YES or self.has(number)):
+                self.own.add(number)
+        elif after == OptOutValue.YES:
+            if saved.before.originals[index] and not before:  # Whoever wrote an invalid value has not reported this.
+                self.clear(number)
+            self.own.add(number)
+        elif not self.has(number):
             # A text such as "please stop" is a refusal too. It joins no report, or rubbish could earn a feed the right
             # to end everyone's opt-outs.
             self.own.add(number)

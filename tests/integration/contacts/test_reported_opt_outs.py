@@ -100,6 +100,13 @@ def test_invalid_value_is_a_first_report_but_joins_none(shop: LetterShop) -> Non
     assert [run_crm(shop, cell).kept_opt_outs for cell in ("no", "n/a", "no")] == [1, 1, 1]
 
 
+def test_report_of_an_invalid_value_lapses_when_another_feed_has_the_opt_out(shop: LetterShop) -> None:
+    run_crm(shop, "n/a")
+    run_bureau(shop, "yes")
+
+    assert (run_crm(shop, "no").kept_opt_outs, read_ann(shop)) == (1, "yes")
+
+
 def test_late_file_reports_the_opt_out_that_it_repeats(shop: LetterShop) -> None:
     as_of = f"--as-of={timezone.now().isoformat()}"
     write(shop, "patch", "ann", do_not_mail="yes")
