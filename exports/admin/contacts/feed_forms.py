@@ -18,7 +18,6 @@ from exports.imports.mapping.settings import validate_columns
 from exports.imports.reading.questions import ANSWERS, KEEP
 from exports.models import ContactImport, Feed, ImportTarget
 from exports.models.feeds import MAX_FEED_NAME_LENGTH
-from exports.models.import_fields import RiskKind
 
 _NEW: Final = "new"
 _QUESTION_LABELS: Final = {
@@ -76,10 +75,9 @@ class FeedForm(ParseForm):
             self.fields[f"answer_{question}"] = forms.ChoiceField(
                 label=_QUESTION_LABELS[question], choices={"": "Ask again"} | labels, initial=answer, required=False
             )
-        risks = enumerate(self._feed.accepted_risks)
-        if lasting := [(str(index), risk.summary) for index, risk in risks if risk.kind is RiskKind.LOST_ROWS]:
+        if accepted := [(str(index), risk.summary) for index, risk in enumerate(self._feed.accepted_risks)]:
             self.fields["withdrawn"] = forms.MultipleChoiceField(
-                label="Warn again of", choices=lasting, required=False, widget=forms.CheckboxSelectMultiple
+                label="Warn again of", choices=accepted, required=False, widget=forms.CheckboxSelectMultiple
             )
 
     def list_options(self) -> list[forms.BoundField]:

@@ -76,9 +76,12 @@ class FeedChecks:
         if match.is_new:
             relatives = [feed for feed in match.others if get_sender(self._record) in feed.senders or not feed.senders]
         filled_keys = set(self._settings.columns.values())
-        flags = [name for name in unknown if is_yes_no(list_values(match.header, self._sample, name))]
+        values = {name: list_values(match.header, self._sample, name) for name in unknown}
 
         for feed in relatives:
+            # Few people opt out, so a column that takes another's place may start empty.
+            lacks_one = len(feed.settings.imported_columns.difference(match.header)) == 1
+            flags = [name for name, cells in values.items() if is_yes_no(cells) or (lacks_one and not cells)]
             for former_name, key in feed.settings.columns.items():
                 if not key or key in filled_keys or simplify(former_name) in self._named:
                     continue

@@ -2,7 +2,7 @@
 
 It is the first of these that exists:
 
-1. The feed of its sync, or the one that it names.
+1. The feed of its sync, the one that it names, or the one that its preview showed.
 2. For a script, a feed of its own sender that fits the file, or else an upload's feed that fits.
 3. For an upload, the only feed that fits, which its user can change.
 4. A new feed. It may start with the mapping and formats of another.
@@ -108,17 +108,18 @@ class _Finder:
         self._names = fold_names(header)
         self._feeds = feeds
         self._usable = [feed for feed in feeds if may_get(feed, record)]
+        if record.preview_digest:  # The settings that a preview has filled in could fit a feed which it passed over.
+            self._usable = [feed for feed in self._usable if feed.created_at > record.created_at]
 
     def find(self) -> Feed | None:
         record = self._record
         for feed in self._feeds:
             if record.sync_id and feed.sync_id == record.sync_id:
                 return feed
-        if record.settings.feed_name:
-            return self._find_named()
+        if record.settings.feed_name or (record.preview_digest and record.feed_id):
+            return self._find_chosen()
         if record.source == ImportSource.CONSOLE:
             return self._preselect()
-
         return self._find_for_script()
 
     def _may_lack_keys(self, feed: Feed) -> bool:
@@ -146,7 +147,7 @@ class _Finder:
             return True
         return record.settings.is_json_lines and self._takes_no_others_column(feed)
 
-    def _find_named(self) -> Feed | None:
+    def _find_chosen(self) -> Feed | None:
         record = self._record
         named = record.feed or find_named_feed(record.tenant_id, record.settings.feed_name)  # It may get renamed.
         if named is None:

@@ -28,6 +28,7 @@ from exports.models import (
     Sync,
     SyncFile,
 )
+from exports.models.import_fields import RiskKind
 from exports.models.imports import IS_UNCONFIRMED, ContactImportQuerySet, Resolution
 from exports.models.syncs import OPEN_FILE_STATES, SyncFileQuerySet
 from exports.purposes import ALL_PURPOSES
@@ -38,6 +39,8 @@ _BRINGS_DATA: Final = ~Q(source=ImportSource.FIELD) & (
     | ~Q(added=0, changed=0, unchanged=0, deleted=0, kept_newer=0)
 )
 """Excludes a field change, and a merge of no contacts or entries, which a broken job can write."""
+_IS_OTHER_SOURCE: Final = IS_UNCONFIRMED & Q(mode=ImportMode.MERGE, risks__contains=[{"kind": RiskKind.SHARED_FIELD}])
+"""Matches a merge that waits to start a feed beside the one that fills its fields, whose files lack its opt-outs."""
 
 
 def end_covered(record: ContactImport) -> None:
@@ -149,7 +152,7 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
         is_covered = Q(file__in=_find_replaced(record.file))
     if _replaces_list(record):
         is_covered |= ~is_same_source & has_no_newer_data
-    return earlier.filter(is_covered)
+    return earlier.filter(is_covered).exclude(_IS_OTHER_SOURCE)
 
 
 def _keep_same_purposes(imports: ContactImportQuerySet, record: ContactImport) -> ContactImportQuerySet:

@@ -164,6 +164,54 @@ def test_renamed_opt_out_waits_until_a_user_picks_its_feed(shop: LetterShop, col
     assert find_left_out(shop) == {0, 6}
 
 
+@pytest.mark.parametrize(
+    "content",
+    [
+        lines("external_id,city,Do not mail", "5,Ulm,Yes"),
+        write_crm_file(5, header=HEADER.replace("Do not mail", "do_not_mail")),
+    ],
+    ids=["other source", "renamed"],
+)
+def test_confirmation_starts_the_feed_that_its_preview_showed(
+    shop: LetterShop, colleague: RoleClient, content: str
+) -> None:
+    run_command(shop, write_crm_file())
+    night = run_command(shop, content)
+    previewed = night.settings
+
+    confirm(colleague, night)
+
+    assert (night.feed.imports.count(), night.settings) == (1, previewed)
+    assert list_kinds(run_command(shop, content)) == []
+
+
+def test_files_that_waited_for_the_same_new_feed_share_it(shop: LetterShop, colleague: RoleClient) -> None:
+    nights = [run_command(shop, lines("id,Do not mail", f"{number},Yes")) for number in (5, 6)]
+
+    first, second = (confirm(colleague, night) for night in nights)
+
+    assert first.feed == second.feed != get_crm()
+
+
+def test_full_import_does_not_supersede_another_sources_first_file(shop: LetterShop, colleague: RoleClient) -> None:
+    deaths = run_command(shop, lines("id,Do not mail", "5,Yes"))
+    run_command(shop, write_crm_file(), "--full")
+
+    deaths.refresh_from_db()
+    confirm(colleague, deaths)
+
+    assert find_left_out(shop) == {0, 5}
+
+
+def test_renamed_opt_out_waits_although_its_first_rows_are_empty(shop: LetterShop) -> None:
+    run_command(shop, lines("id,city,Do not mail", "5,Ulm,"), "--confirm")
+
+    night = run_command(shop, lines("id,city,Flag 7", *(f"{number},Ulm," for number in range(PEOPLE))))
+    other = run_command(shop, lines("id,notes,Flag 8", "5,Called,"))
+
+    assert (list_kinds(night), list_kinds(other)) == (["unknown_column"], [])
+
+
 def test_full_import_that_loses_a_column_fails_until_it_is_ignored_by_name(shop: LetterShop) -> None:
     run_command(shop, write_crm_file(), "--full")
     narrower = lines("external_id,Do not mail,Born", *(f"{number},No,01/02/1990" for number in range(1, PEOPLE)))
