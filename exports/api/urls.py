@@ -12,6 +12,7 @@ from exports.api.imports import ImportViewSet, ObjectionFileViewSet
 from exports.api.lists import ListViewSet
 from exports.api.partner_files import PartnerFileViewSet
 from exports.api.privacy import PrivacyRequestViewSet
+from exports.api.recipients import RecipientViewSet
 from exports.api.schema import SchemaView
 
 app_name = "api"
@@ -33,6 +34,7 @@ urlpatterns = [
     path("exports/<str:job_id>/events/", exports({"get": "list_events"}), name="events"),
     path("exports/<str:job_id>/cancellation-requests/", cancellation_requests, name="cancellation-requests"),
     path("exports/<str:job_id>/receipt/", exports({"get": "read_receipt"}), name="receipt"),
+    path("exports/<str:job_id>/recipients/", RecipientViewSet.as_view({"get": "read"}), name="recipients"),
     path("exports/<str:job_id>/send-now/", exports({"post": "send_now"}), name="send-now"),
     path("exports/<str:job_id>/terms/", exports({"post": "change_terms"}), name="terms"),
     path("exports/<str:job_id>/replacements/", exports({"post": "replace"}), name="replacements"),

@@ -115,7 +115,7 @@ class ClientScope(models.TextChoices):
     REPLACE = "replace", "Replace exports, with a token that an approver issues"
     PRIVACY = "privacy", "Record privacy requests and read disclosure lists"
     IMPORT = "import", "Import contacts"
-    READ_CONTACTS = "read_contacts", "Read single contacts"
+    READ_CONTACTS = "read_contacts", "Read single contacts, and the recipients of exports"
     WRITE_CONTACTS = "write_contacts", "Add, replace and delete single contacts"
     PARTNERS = "partners", "Read partner files, and propose partners from them"
 

@@ -30,6 +30,16 @@ def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]
     return list(islice(wanted, limit))
 
 
+def stream_contact_numbers(job: ExportJob) -> Iterator[int]:
+    """Yield all contact numbers of an authorized export in ascending order, with one part in memory at a time."""
+    bitmaps = ExportedContacts.objects.filter(attempt_id=job.get_attempt_id()).order_by("part")
+    return _read_numbers(bitmaps.iterator(chunk_size=1))
+
+
+def has_contact_numbers(job: ExportJob) -> bool:
+    return ExportedContacts.objects.filter(attempt_id=job.get_attempt_id()).exists()
+
+
 def _read_numbers(bitmaps: Iterable[ExportedContacts]) -> Iterator[int]:
     """Yield the contact number that each set bit stands for."""
     for bitmap in bitmaps:

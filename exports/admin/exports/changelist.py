@@ -27,6 +27,7 @@ from exports.admin.exports.bulk import (
 from exports.admin.exports.detail import ContactsView, ExportView, ReceiptView
 from exports.admin.exports.filter_form import TABS, ExportFilterForm, match_status
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
+from exports.admin.exports.recipients import RecipientsView
 from exports.admin.exports.sent_twice import SentTwiceView
 from exports.admin.exports.start import StartExportView
 from exports.files.columns import escape_formula
@@ -185,6 +186,7 @@ class ExportJobAdmin(ConsoleAdmin):
             ("<str:pk>/change/", ExportView, "change"),
             ("<str:pk>/receipt/", ReceiptView, "receipt"),
             ("<str:pk>/contacts/", ContactsView, "contacts"),
+            ("<str:pk>/recipients/", RecipientsView, "recipients"),
             ("<str:pk>/sent_twice/", SentTwiceView, "sent_twice"),
             *ACTION_ROUTES,
         )

@@ -40,6 +40,7 @@ from exports.queries.evidence_text import format_actor, shorten_name
 from exports.queries.exported_contacts import list_contact_numbers
 from exports.queries.history import MAX_HISTORY_ROWS, History
 from exports.queries.receipts import NO_RECEIPT, build_receipt
+from exports.queries.recipients import has_recipients
 from exports.states import Status
 from exports.support.dates import format_utc
 
@@ -70,6 +71,7 @@ class ExportView(ExportPage):
             **arrange_other_steps(self.steps, context["banner"])._asdict(),
             "file_name": shorten_name(self.record.expected_file_name, self.record),
             "related": [other for other in self.situation.same_key if other is not self.situation],
+            "has_recipients": has_recipients(history),
             "size_change": _compare_with_previous(history),
             "stages": build_stages(history, self.situation.badge),
             "timeline": build_timeline(history, self.situation.duplicate),

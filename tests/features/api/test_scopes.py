@@ -11,12 +11,12 @@ from tests.support.factories import ApiTestClientFactory
 from tests.support.roles import RoleClient
 
 ENDPOINTS = {
-    ClientScope.VIEW: {"get": "destinations exports export events cancellation-requests receipt feed"},
+    ClientScope.VIEW: {"get": "destinations exports export events cancellation-requests receipt recipients feed"},
     ClientScope.CREATE: {"post": "exports send-now"},
     ClientScope.CANCEL: {"post": "cancellation-requests"},
     ClientScope.TERMS: {"post": "terms"},
     ClientScope.PARTNERS: {"get": "partner-file", "post": "partner-files"},
-    ClientScope.READ_CONTACTS: {"get": "contact explanation"},
+    ClientScope.READ_CONTACTS: {"get": "contact explanation recipients"},
     ClientScope.WRITE_CONTACTS: {"put": "contact", "patch": "contact", "delete": "contact"},
     ClientScope.IMPORT: {
         "get": "imports import lists list list-imports",

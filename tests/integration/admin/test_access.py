@@ -149,8 +149,9 @@ def test_all_export_and_hold_urls_have_an_access_test() -> None:
     assert list_custom_urls("exportjob") == ACTION_ROLES.keys() | LIST_PAGES | {
         "receipt",
         "contacts",
+        "recipients",
         "file",
-    }  # see test_receipt and test_downloading
+    }  # see test_receipt, test_recipients and test_downloading
     assert list_custom_urls("hold") == HOLD_PAGES
 
 

@@ -55,6 +55,7 @@ EXPORT_PAGES = {
     "correct": Status.COMPLETED,
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
+    "recipients": Status.COMPLETED,
     "file": Status.COMPLETED,
 }
 """Maps the name of each export page in the console to a status in which that page is available."""

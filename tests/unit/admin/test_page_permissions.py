@@ -32,6 +32,7 @@ PAGES: dict[tuple[str, ...], dict[str, str]] = {
     ("Reconciliation staff",): {"exports_exportjob_": "reconcile correct answer"},
     (DOWNLOADERS, OFFICERS, MANAGERS): {
         "exports_contact_": "changelist change",
+        "exports_exportjob_": "recipients",
         "import_": "mapping problem_rows feed",
         "feed_": "edit",
         "list_": "near_matches released",
