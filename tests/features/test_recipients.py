@@ -20,7 +20,7 @@ def test_recipients_are_the_contacts_in_the_partners_file(partner: PartnerAccoun
     manager = shop.sign_in_as("Contact managers")
     assert shop.read_files() == {"contacts-1.csv": b"external_id,Campaign\nbob,SPR27\n"}
 
-    url = find_link(manager.get(f"{EXPORTS}{job.id}/change/"), "Recipients for your CRM")
+    url = find_link(manager.get(f"{EXPORTS}{job.id}/change/"), "Recipients")
     download = manager.get(url + find_link(manager.get(url), "Download CSV"))
     [listed] = shop.crm.get(f"{job.id}/recipients/").json()["results"]
 

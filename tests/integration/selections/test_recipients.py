@@ -126,7 +126,7 @@ def test_export_that_delivered_nothing_has_no_recipients(trait: str, reason: str
     job = ExportFactory.create(**{trait: True})
 
     assert_refused(job, "NoRecipients", reason)
-    assert "Recipients for your CRM" not in fetch_page(sign_in_as(MANAGERS, job.tenant), job)
+    assert "Recipients" not in fetch_page(sign_in_as(MANAGERS, job.tenant), job)
 
 
 def test_download_has_recipients_only_once_it_was_fetched(local_worker: LocalWorker) -> None:
