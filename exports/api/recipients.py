@@ -14,7 +14,7 @@ from exports.api.strict import StrictSerializer
 from exports.models import AuditEntry, ClientScope
 from exports.queries.exports import as_uuid, find_export
 from exports.queries.history import load_history
-from exports.queries.recipients import NoRecipientsError, Recipients, RecipientsUnknownError
+from exports.queries.recipients import NoRecipientsError, Recipients, RecipientsUnknownError, Tally
 
 PAGE_SIZE: Final = 1_000
 
@@ -75,22 +75,23 @@ class RecipientViewSet(ClientViewSet):
         job = find_export(self.scope, as_uuid(job_id), actor=self.actor)
         if job is None:
             raise exceptions.NotFound
+        tally = Tally()
         try:
             recipients = Recipients.of(load_history(job))
-            page = recipients.read_page(int(self.query["cursor"]), PAGE_SIZE)
+            ids, next_start = recipients.read_page(int(self.query["cursor"]), PAGE_SIZE, tally)
         except NoRecipientsError as error:
             return error_response(409, "NoRecipients", str(error))
         except RecipientsUnknownError as error:
             return error_response(409, "RecipientsUnknown", str(error))
 
-        AuditEntry.objects.record(self.actor, "Listed the recipients of an export", job, f"IDs: {page.tally.listed:,}")
+        AuditEntry.objects.record(self.actor, "Listed the recipients of an export", job, f"IDs: {tally.listed:,}")
         shared = SentFileSerializer(recipients).data
         url = request.build_absolute_uri()
         return Response(
             {
-                "next": replace_query_param(url, "cursor", page.next_start) if page.next_start else None,
-                "omitted_deleted": page.tally.deleted,
-                "omitted_reassigned": page.tally.reassigned,
-                "results": [{"external_id": external_id, **shared} for external_id in page.external_ids],
+                "next": replace_query_param(url, "cursor", next_start) if next_start else None,
+                "omitted_deleted": tally.deleted,
+                "omitted_reassigned": tally.reassigned,
+                "results": [{"external_id": external_id, **shared} for external_id in ids],
             }
         )

@@ -1,7 +1,7 @@
 """Reads the bitmap of the contacts included in an export file (invariant I14)."""
 
 from collections.abc import Iterable, Iterator
-from itertools import islice
+from itertools import batched, islice
 
 from django.db.models import Max
 
@@ -30,10 +30,12 @@ def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]
     return list(islice(wanted, limit))
 
 
-def stream_contact_numbers(job: ExportJob) -> Iterator[int]:
-    """Yield all contact numbers of an authorized export in ascending order, with one part in memory at a time."""
-    bitmaps = ExportedContacts.objects.filter(attempt_id=job.get_attempt_id()).order_by("part")
-    return _read_numbers(bitmaps.iterator(chunk_size=1))
+def batch_contact_numbers(job: ExportJob, size: int) -> Iterator[tuple[int, ...]]:
+    """Yield all contact numbers of an authorized export in ascending order, at most `size` at a time."""
+    bitmaps = ExportedContacts.objects.filter(attempt_id=job.get_attempt_id())
+    # No cursor stays open, because a streamed response may continue in another thread, on another connection.
+    for part in bitmaps.order_by("part").values_list("part", flat=True):
+        yield from batched(_read_numbers(bitmaps.filter(part=part)), size, strict=False)
 
 
 def has_contact_numbers(job: ExportJob) -> bool:

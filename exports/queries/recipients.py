@@ -6,13 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import StrEnum
-from itertools import batched
 from typing import Final, Self
 
 from exports.errors import ExportError
 from exports.files.columns import escape_formula
 from exports.models import AuditEntry, AuthorizedFile, Contact, ExportJob, RecallState
-from exports.queries.exported_contacts import has_contact_numbers, list_contact_numbers, stream_contact_numbers
+from exports.queries.exported_contacts import batch_contact_numbers, has_contact_numbers, list_contact_numbers
 from exports.queries.exports import any_of
 from exports.queries.history import History, load_history
 from exports.states import UNFINISHED, Status
@@ -45,13 +44,6 @@ class Tally:
     listed: int = 0
     deleted: int = 0
     reassigned: int = 0
-
-
-@dataclass(frozen=True, slots=True)
-class RecipientPage:
-    external_ids: list[str]
-    tally: Tally
-    next_start: int | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,18 +82,17 @@ class Recipients:
 
     def read_batches(self, tally: Tally) -> Iterator[list[str]]:
         """Yield the IDs of all recipients, and count them in `tally`."""
-        for numbers in batched(stream_contact_numbers(self.job), BATCH_SIZE, strict=False):
+        for numbers in batch_contact_numbers(self.job, BATCH_SIZE):
             yield self._identify(numbers, tally)
         # Retention may have run meanwhile, and a short list must not pass for a whole one.
         self.check_retention()
 
-    def read_page(self, start: int, size: int) -> RecipientPage:
-        """Return the recipients among the `size` contacts from the number `start` on."""
+    def read_page(self, start: int, size: int, tally: Tally) -> tuple[list[str], int | None]:
+        """Return the IDs among the `size` contacts from the number `start` on, and where the next page starts."""
         numbers = list_contact_numbers(self.job, start=start, limit=size + 1)
         self.check_retention()
         next_start = numbers.pop() if len(numbers) > size else None
-        tally = Tally()
-        return RecipientPage(self._identify(numbers, tally), tally, next_start)
+        return self._identify(numbers, tally), next_start
 
     def check_retention(self) -> None:
         """Raise RecipientsUnknownError if the file's bitmap is gone. An empty file never had one."""

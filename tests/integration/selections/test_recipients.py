@@ -1,7 +1,7 @@
 """Who is listed as an export's recipient, which exports have none, and who may read the list."""
 
 import pytest
-from django.db import connection
+from django.db import connection, connections
 
 from config.dev.partner import PartnerAccount
 from exports.actions.create_export import Created
@@ -277,13 +277,31 @@ def test_invalid_cursor_is_refused(cursor: str) -> None:
     assert list(crm.get(f"{job.id}/recipients/", cursor=cursor).json()["fields"]) == ["cursor"]
 
 
-def test_pages_and_batches_cross_the_parts_of_a_bitmap(shop: LetterShop, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(recipients, "BATCH_SIZE", 2)
-    monkeypatch.setattr(recipients_api, "PAGE_SIZE", 2)
+def add_contact_in_a_later_part(shop: LetterShop) -> None:
     last = Contact.objects.latest("id").id
     with connection.cursor() as cursor:
         cursor.execute("SELECT setval(pg_get_serial_sequence('contacts', 'id'), %s)", [last + 2 * PART_SIZE])
     save_contacts(shop.tenant.id, {"omar": STRANGER})
+
+
+def test_download_survives_a_change_of_connection(shop: LetterShop) -> None:
+    """The web server produces each block of a long response in whichever thread is free."""
+    add_contact_in_a_later_part(shop)
+    response = shop.sign_in_as(MANAGERS).get(recipients_url(shop.export()), {"format": "csv"})
+
+    lines = []
+    with role("api"):
+        for piece in response.streaming_content:
+            lines += piece.splitlines()
+            connections["api"].close()
+
+    assert [line.partition(b",")[0].decode() for line in lines[1:]] == [*PEOPLE, "omar"]
+
+
+def test_pages_and_batches_cross_the_parts_of_a_bitmap(shop: LetterShop, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(recipients, "BATCH_SIZE", 2)
+    monkeypatch.setattr(recipients_api, "PAGE_SIZE", 2)
+    add_contact_in_a_later_part(shop)
     job = shop.export()
     delete(shop.tenant, "cat", "dan")
 
