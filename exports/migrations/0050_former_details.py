@@ -14,6 +14,8 @@ FLAG_DOUBTFUL_CONTACTS = """
 UPDATE contacts c SET may_be_reused = true
 WHERE first_revision > 0 OR former_email_hashes <> '{}'
    OR id IN (SELECT contact_id FROM privacy_links WHERE last_revision IS NOT NULL)
+   OR id IN (SELECT id FROM contacts, (SELECT source, hash FROM privacy_identifiers WHERE kind = 'name') learned
+             WHERE source = id_hash AND hash IS DISTINCT FROM full_name_hash)
    OR (SELECT count(*) FROM former_identifiers WHERE contact_id = c.id) > (external_id IS NULL)::int
 """
 

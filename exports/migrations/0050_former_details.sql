@@ -19,9 +19,8 @@ BEGIN
     NEW.former_postal_hashes := array_remove(
         OLD.former_postal_hashes || array_remove(ARRAY[old_postal], NULL), NEW.full_name_hash # NEW.address_hash);
 
-    IF OLD.full_name_hash IS NULL THEN
-        NEW.may_be_reused := OLD.may_be_reused OR OLD.external_id IS NULL AND NEW.external_id IS NOT NULL;
-    ELSIF has_new_values AND OLD.full_name_hash IS DISTINCT FROM NEW.full_name_hash THEN
+    IF OLD.full_name_hash IS NULL AND OLD.external_id IS NULL AND NEW.external_id IS NOT NULL
+       OR OLD.full_name_hash IS NOT NULL AND has_new_values AND OLD.full_name_hash IS DISTINCT FROM NEW.full_name_hash THEN
         NEW.may_be_reused := true;
     END IF;
 

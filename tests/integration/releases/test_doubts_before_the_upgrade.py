@@ -53,10 +53,21 @@ WITH contact AS (
     INSERT INTO contacts (id, tenant_id, id_hash, external_id, first_revision, former_email_hashes)
     SELECT number, tenant_id, number, external_id, first_revision, former::bigint[] FROM contact_stores,
     (VALUES (1001, 'passed on', 1, '{}'), (1002, 'other address', 0, '{7}'), (1003, 'changed', 0, '{}'),
-            (1004, NULL, 0, '{}'), (1005, 'unchanged', 0, '{}')) given (number, external_id, first_revision, former)
+            (1004, NULL, 0, '{}'), (1005, 'unchanged', 0, '{}'), (1006, NULL, 0, '{7}'), (1007, 'renamed', 0, '{}'))
+        given (number, external_id, first_revision, former)
     RETURNING id, tenant_id)
 INSERT INTO former_identifiers (contact_id, last_revision, tenant_id, originals, normalized)
 SELECT id, 1, tenant_id, '{}', '{}' FROM contact WHERE id IN (1003, 1004)
+"""
+LEARN_NAME = """
+INSERT INTO privacy_identifiers (request_id, source, kind, hash) SELECT id, 1007, 'name', 7 FROM privacy_requests
+"""
+DELETE_MEMBER = """
+WITH field AS (UPDATE contact_fields SET type = 'phone', label = 'Spouse phone' WHERE key = 'notes'),
+contact AS (
+    INSERT INTO contacts (id, tenant_id, id_hash, phone_hashes, deleted_at)
+    SELECT 1001, tenant_id, 1001, %(hashes)s::bigint[], now() FROM contact_stores RETURNING id, phone_hashes)
+INSERT INTO contact_lookups (contact_id, hashes) SELECT * FROM contact
 """
 LEFT_OUT = """
 SELECT external_id
@@ -110,16 +121,30 @@ def test_unstored_address_from_a_further_field_erases_nobody_unasked(stack, admi
         assert not ann.exists()
 
 
-@pytest.mark.soak
 def test_contacts_with_a_trace_of_other_identifiers_are_flagged(stack, admin_url, settings):
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "3.0.0.sql") as database:
         execute(ADD_HISTORIES)
+        execute(LEARN_NAME)
 
         manage(database, "migrate")
 
         flagged = Contact.all_objects.filter(id__gt=1000, may_be_reused=True).values_list("id", flat=True)
-        assert set(flagged) == {1001, 1002, 1003}
+        assert set(flagged) == {1001, 1002, 1003, 1006, 1007}
+
+
+def test_number_that_may_be_a_spouses_confirms_no_contact_that_was_deleted_earlier(stack, admin_url, settings):
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "3.0.0.sql") as database:
+        hasher = get_hasher(ContactStore.objects.get().tenant_id)
+        execute(DELETE_MEMBER, {"hashes": hasher.hash_phones("+44 7400 123456")})
+
+        manage(database, "setup", **dumps.SETTINGS)
+
+        client = ApiTestClientFactory.create(tenants=Tenant.objects.all(), scopes=ClientScope.values)
+        link = record_over_rest(SimpleNamespace(crm=client), phone="+44 7400 123456").links.get()
+        assert (link.contact_id, link.confirmed_at) == (1001, None)
+        manage(database, "audit_exports", **dumps.SETTINGS)
 
 
 @pytest.mark.soak_except("postal")

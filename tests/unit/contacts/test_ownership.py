@@ -15,8 +15,10 @@ from exports.contacts.ownership import names_someone_else
         ),
         ("email", ["Assistant email", "parent_1_email", "Manager's e-mail"], ["Work email", "Person email"]),
         ("text", ["Spouse", "Next of kin", "Parent first name", "Referred by"], ["Partner tier", "Mother tongue"]),
+        ("text", ["Spouse employer", "Emergency contact no.", "Guardian tel", "Assistant notes"], ["Muttersprache"]),
         ("date", ["Child date of birth"], ["Partner since"]),
-        ("boolean", [], ["Parent"]),
+        ("number", ["Spouse income"], ["Number of children"]),
+        ("boolean", [], ["Parent", "Has spouse"]),
     ],
 )
 def test_label_names_someone_else(field_type, others, own):
