@@ -22,6 +22,7 @@ _OF_MEMBERS: Final = sql.SQL("""
 SELECT {aggregate} FROM exports_file_contacts({attempt}, '{{}}', '') file, contacts contact
 WHERE contact.tenant_id = {tenant} AND contact.external_id IS NOT NULL AND {scope}
   AND get_bit(members, (array_position(parts, (contact.id >> 16)::int) - 1) * 65536 + (contact.id & 65535)) = 1""")
+# The log of changes is kept far longer than a stored file.
 _IS_CHANGED: Final = sql.SQL("""
 contact.id IN (SELECT unnest(contact_ids) FROM contact_changes WHERE tenant_id = {} AND last_revision >= {})""")
 

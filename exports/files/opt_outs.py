@@ -31,7 +31,7 @@ class Application(Enum):
 
 def find_selected_opt_outs(entries: Iterable[FilterEntry], fields: Fields) -> set[str]:
     """Return the field keys of those `entries` that select nothing but opt-outs. The entries need not be valid."""
-    return list_field_keys(entry for entry in entries if all(_selects_opt_out(each, fields) for each in walk([entry])))
+    return list_field_keys(entry for entry in entries if all(_selects_only(each, fields) for each in walk([entry])))
 
 
 def selects_opt_outs(entries: Iterable[FilterEntry], fields: Fields) -> bool:
@@ -60,7 +60,7 @@ def judge_marked_fields(
     stops = any(makes_stop_file(entries, fields, is_stop_file=answer) for entries, answer in parts)
     # In a group, the other conditions would let ordinary recipients in beside the opt-outs.
     required = [entry for entry in (*contract.filters, *conditions) if isinstance(entry, Condition)]
-    selected_keys = find_selected_opt_outs(required, fields)
+    selected_keys = {condition.field for condition in required if _selects_opt_out(condition, fields)}
     for field in fields.values():
         if not field.opt_out_value:
             continue
@@ -126,3 +126,10 @@ def _selects_opt_out(condition: Condition, fields: Fields) -> bool:
         return False
     names_opt_out = normalize_boolean(condition.values[0]) == field.opt_out_value
     return names_opt_out if condition.operator == Operator.IS else not names_opt_out
+
+
+def _selects_only(condition: Condition, fields: Fields) -> bool:
+    """Return whether a condition selects opt-outs and nobody else. An empty value is an opt-out only in a consent."""
+    if not _selects_opt_out(condition, fields):
+        return False
+    return not condition.include_empty or fields[condition.field].opt_out_value == OptOutValue.NO

@@ -101,6 +101,8 @@ class ExistingFieldForm(FieldForm):
             self.add_error("role", "Change the type first, and the role afterwards.")
         if "is_someone_elses" in self.changed_data and {"type", "currency", "role"} & set(self.changed_data):
             self.add_error("is_someone_elses", "Change the type or the role first, and this afterwards.")
+        elif self.cleaned_data.get("role") and self.cleaned_data["is_someone_elses"]:
+            self.add_error("is_someone_elses", "A field with a role describes the contact, so it is nobody else's.")
 
 
 class ConvertibleFieldForm(ParseForm, ExistingFieldForm):

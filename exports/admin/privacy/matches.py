@@ -191,11 +191,6 @@ def describe_line(source: ContactImport, line: int) -> str:
     return f"line {line:,} of {source.name or source}, imported on {day}"
 
 
-def preselect(matches: list[Match]) -> list[int]:
-    """Return the contacts to tick. Users accept what a page suggests, and the same ticks can erase or disclose."""
-    return [match.contact.id for match in matches if match.is_certain]
-
-
 def _is_by_name(match: Match) -> bool:
     same = match.comparison.same
     return IdentifierKind.NAME in same and same.keys().isdisjoint(PERSONAL)

@@ -34,7 +34,6 @@ from exports.admin.privacy.matches import (
     describe_matches,
     describe_origins,
     describe_same_person,
-    preselect,
 )
 from exports.admin.privacy.notices import NoticeRow, describe_notice
 from exports.admin.privacy.search import BUSY
@@ -54,7 +53,7 @@ from exports.privacy import requests
 from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.erasure import find_pending_removals
 from exports.privacy.notices import retry_notices
-from exports.privacy.subjects import SubjectError, find_similar
+from exports.privacy.subjects import SubjectError, find_certain_matches, find_similar
 from exports.queries.keyset import Keyset
 
 REQUEST: Final = RecordType(
@@ -251,7 +250,7 @@ class EraseView(ActionView):
         listed = view_matches(self.request, self.record)
         matches = [match for match in listed if match.state is not LinkState.REJECTED]
         rows = describe_matches(get_fields(self.record.tenant_id), matches)
-        return super().get_context_data(matches=rows, checked=preselect(matches), **kwargs)
+        return super().get_context_data(matches=rows, checked=find_certain_matches(self.record), **kwargs)
 
     def act(self, form: EraseForm) -> HttpResponse:
         if self.record.kind != RequestKind.OBJECTION or self.record.lifted_at:

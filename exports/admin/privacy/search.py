@@ -32,7 +32,7 @@ from exports.admin.base.purposes import ScopeForm
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage
 from exports.admin.privacy.disclosures import MAX_LOADED, download_personal_data, get_disclosure_context
-from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
+from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import list_national_numbers
 from exports.contacts.search import find_by_name, split_terms
@@ -253,9 +253,7 @@ class SearchView(FormPage[Any]):
         """Return the contacts that the user has selected or, before that, those that the page suggests."""
         if confirmation.is_bound:
             return list(confirmation.cleaned_data.get("contacts", []))
-        numbers = []
-        for findings in found:
-            numbers += preselect(findings.matches)
+        numbers = [match.contact.id for findings in found for match in findings.matches if match.is_certain]
         if self.chosen:
             numbers.append(self.chosen.id)
         return numbers

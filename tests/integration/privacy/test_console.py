@@ -53,7 +53,7 @@ def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     assert (partner, delivery) == (recipient.destination.name, "Delivered")
     assert data.startswith("ID, Email")
     audited = AuditEntry.objects.filter(action__in=("Viewed disclosure records", "Downloaded personal data"))
-    assert [each.detail for each in audited] == [f"Contact numbers: {number}"] * 2
+    assert [each.detail for each in audited] == [f"Contact numbers: {number}"] * 3  # two searches and a download
     assert "We found no contact" in text_of(officer.post(SEARCH, {"email": "nobody@example.org"}))
     assert "Enter a valid email address" in text_of(officer.post(SEARCH, {"email": "n/a"}))
 

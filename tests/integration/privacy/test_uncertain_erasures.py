@@ -286,6 +286,22 @@ def test_someone_else_is_not_erased_by_a_second_request_from_the_same_address(le
     assert list_stored() == {"bo"}
 
 
+@pytest.mark.parametrize("entrance", ["search", "confirmed objection", "undecided objection"])
+def test_no_page_ticks_someone_else_for_a_second_request_from_the_same_address(letter_shop, entrance):
+    home = {"email": "home@example.org"}
+    upload(letter_shop, f"{NAMED},Email", "mark,Mark,Adler,home@example.org")
+    decide_all(letter_shop, record_in_console(letter_shop, **home), is_same_person=False)
+
+    if entrance == "search":
+        record_in_console(letter_shop, "Erasure", contacts=None, **home)
+    else:
+        record = record_over_rest if entrance == "confirmed objection" else record_in_console
+        url = f"/admin/privacy-requests/{record(letter_shop, **home).id}/erase/"
+        assert submit_form(letter_shop.sign_in_as("Privacy officers"), url).status_code == 302
+
+    assert list_stored() == {"mark"}
+
+
 def test_erasure_of_a_letter_without_a_match_promises_what_imports_do(letter_shop):
     url = f"/admin/privacy-requests/{record_over_rest(letter_shop, **LETTER).id}/erase/"
     officer = letter_shop.sign_in_as("Privacy officers")

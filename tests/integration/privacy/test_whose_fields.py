@@ -130,6 +130,15 @@ def test_page_of_a_field_changes_whose_it_is(shop):
     assert "Her son" not in post(shop, PATH, external_id="ann").text
 
 
+def test_name_by_which_she_is_confirmed_cannot_be_someone_elses(shop):
+    mark(shop, "notes", is_someone_elses=True)
+    manager = shop.sign_in_as("Contact managers")
+
+    for key, change in (("notes", {"role": "full_name"}), ("given_name", {"is_someone_elses": "on"})):
+        page = submit_form(manager, f"/admin/fields/{ContactField.objects.get(key=key).id}/", **change)
+        assert "A field with a role describes the contact" in text_of(page)
+
+
 @pytest.mark.usefixtures("shop")
 def test_upgrade_marks_fields_by_their_labels():
     ContactField.objects.update(is_someone_elses=False)

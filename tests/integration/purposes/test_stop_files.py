@@ -78,9 +78,11 @@ def test_invalid_value_in_a_sent_field_takes_nobody_from_what_may_be_a_stop_file
 
 def test_answer_switches_no_opt_out_off_unless_a_condition_selects_one(club):
     anyone = {"any_of": [NO_CALLS, {"field": "email", "operator": "not_empty"}]}
-    for selection in ({"conditions": [anyone]}, {"external_ids": ["ann"]}, {}):
+    or_empty = NO_CALLS | {"include_empty": True}
+    for selection in ({"conditions": [anyone]}, {"conditions": [or_empty]}, {"external_ids": ["ann"]}, {}):
         body = {"destination_id": str(club.partners["calls"].id), "selection": selection | {"is_stop_file": True}}
         assert club.crm.post(body).status_code == 400
+    assert club.receive("calls", or_empty) == {"bob"}
     with pytest.raises(PartnerFileError, match="is_stop_file: A stop file needs a condition"):
         apply(club, export_partner(club.partners["calls"]).replace("[contract]", "[contract]\nis_stop_file = true"))
 
