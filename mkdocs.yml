@@ -30,6 +30,7 @@ nav:
       - guides/add-a-partner.md
       - guides/send-a-mailing.md
       - guides/schedule-an-export.md
+      - guides/work-with-a-data-bureau.md
       - guides/cancel-an-export.md
       - guides/reconcile-and-correct.md
       - guides/replace-and-release.md

@@ -33,6 +33,8 @@ class Question(StrEnum):
     HIDDEN_ROWS = "hidden_rows"
     OTHER_SHEETS = "other_sheets"
     DATE_ORDER = "date_order"
+    NEW_VALUES = "new_values"
+    """It is about the values that one file brings, and so a feed remembers those instead of the answer."""
     OPT_OUT = "opt_out"
     """It is about one column, and so its answers are in `ImportSettings.opt_out_answers`."""
 
@@ -44,6 +46,28 @@ class OptOutAnswer(BaseModel):
 
     value: OptOutValue | None = None
     purposes: list[Purpose] = []
+
+
+class RowFilter(BaseModel):
+    """Takes only the rows whose `column` has one of some values. Without a column, it takes all rows, and is false."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    column: str = ""
+    values: list[str] = []
+    added: list[str] = []
+    """Further values that a user was asked about, and has chosen too."""
+
+    def __bool__(self) -> bool:
+        return bool(self.column)
+
+    def __str__(self) -> str:
+        values = " or ".join(f"“{value}”" for value in self.all_values)
+        return f"“{self.column}” is {values}"
+
+    @property
+    def all_values(self) -> list[str]:
+        return [*self.values, *self.added]
 
 
 class ImportSettings(BaseModel):
@@ -84,6 +108,10 @@ class ImportSettings(BaseModel):
     """What the columns that may leave people out mean, by header."""
     purposes: list[Purpose] = []
     """What the objections in this file cover, unless their row says. Empty means all. No later file inherits it."""
+    only: RowFilter | None = None
+    """The rows that a list or objections take."""
+    skipped_values: list[int] = []
+    """Digests of the values that may be refusals, but whose rows a user has chosen not to take."""
     currency: str = ""
     """The currency of the field that the import converts. If empty, it is detected from the values."""
     field_role: FieldRole | Literal[""] | None = None

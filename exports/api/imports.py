@@ -25,9 +25,10 @@ from exports.api.pagination import Pagination
 from exports.api.strict import PageQuery, StrictSerializer
 from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
-from exports.import_settings import AUTOMATIC, DELIMITERS, ImportSettings, Question, UnknownColumns
+from exports.import_settings import AUTOMATIC, DELIMITERS, ImportSettings, Question, RowFilter, UnknownColumns
 from exports.imports.background import describe_wait
 from exports.imports.checking.history import parse_as_of
+from exports.imports.feeds.filters import read_filter
 from exports.imports.feeds.names import read_feed_name
 from exports.imports.reading.encodings import ENCODINGS, find_encoding
 from exports.imports.reading.questions import ANSWERS, KEEP, QUESTION_CODES, add_answer
@@ -52,6 +53,7 @@ MEDIA_TYPES: Final = (*DETECTED_TYPES, *JSON_LINES_TYPES)
 CONTENT_CODINGS: Final = ("identity", "gzip", "x-gzip")
 LAYOUT_OPTIONS: Final = ("sheet", "encoding", "delimiter", "header_line", "decimal_separator")
 _ANSWERS: Final = TypeAdapter(dict[str, str])
+_VALUES_BY_COLUMN: Final = TypeAdapter(dict[str, list[str]])
 
 
 def _find_encoding(name: str) -> str:
@@ -145,7 +147,25 @@ class ImportQuery(FileQuery, ParseQuery):
     unknown_columns = serializers.ChoiceField([choice.value for choice in UnknownColumns], default="reject")
 
 
-class ObjectionFileQuery(FileQuery):
+class IdentifierFileQuery(FileQuery):
+    """The query parameters that the files of lists and of objections share."""
+
+    only = serializers.CharField(
+        required=False,
+        help_text='Takes only the rows whose column has one of some values, as in `{"Outcome": ["DO NOT CALL"]}`. '
+        "By default, a named feed decides.",
+    )
+
+    def validate_only(self, text: str) -> RowFilter:
+        try:
+            chosen = _VALUES_BY_COLUMN.validate_json(text)
+            return read_filter((column, value) for column, values in chosen.items() for value in values or [""])
+        except ValueError:
+            message = 'Expected one column with its values, such as {"Outcome": ["DO NOT CALL"]}.'
+            raise serializers.ValidationError(message) from None
+
+
+class ObjectionFileQuery(IdentifierFileQuery):
     """The query parameters of a file of objections."""
 
     purposes = serializers.CharField(

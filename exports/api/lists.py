@@ -11,7 +11,7 @@ from rest_framework.reverse import reverse
 
 from exports.api import schema
 from exports.api.errors import error_response
-from exports.api.imports import CREATE_RESPONSES, FILE_BODY, FileQuery, FileViewSet, ImportSerializer
+from exports.api.imports import CREATE_RESPONSES, FILE_BODY, FileViewSet, IdentifierFileQuery, ImportSerializer
 from exports.api.strict import IdField, PageQuery, StrictSerializer, TenantQuery
 from exports.choices import ListKind
 from exports.contacts.fields import ContactDataError
@@ -38,7 +38,7 @@ class ListBody(StrictSerializer):
     )
 
 
-class ListFileQuery(FileQuery):
+class ListFileQuery(IdentifierFileQuery):
     tenant = None  # type: ignore[assignment] # the list determines it
     mode = serializers.ChoiceField(ImportMode.values, default="merge", help_text=_MODE_HELP)
 

@@ -9,6 +9,7 @@ from exports.actor_names import ActorKind
 from exports.admin.base.rows import sort_fields
 from exports.admin.contacts.feed_text import describe_senders, label_field
 from exports.admin.contacts.forms import ParseForm, TargetSelect, make_null_marker_input
+from exports.admin.contacts.row_filters import RowFilterForm
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.import_settings import REMEMBERED_SETTINGS, ImportSettings, Question
 from exports.imports.feeds.matching import list_feeds
@@ -36,7 +37,7 @@ def _clean_name(text: str) -> str:
         raise forms.ValidationError(str(error)) from None
 
 
-class FeedForm(ParseForm):
+class FeedForm(ParseForm, RowFilterForm):
     """Changes a feed. The columns of a list or of objections have no input, because each file's are recognized."""
 
     name = forms.CharField(max_length=MAX_FEED_NAME_LENGTH, help_text="A script that names this feed must follow.")
@@ -50,9 +51,11 @@ class FeedForm(ParseForm):
         formats = feed.settings.model_dump(include={"id_column", *REMEMBERED_SETTINGS}, exclude_none=True)
         self.initial = {"name": feed.name, **formats}
         if feed.target == ImportTarget.CONTACTS:
+            self.fields = {name: field for name, field in self.fields.items() if name not in RowFilterForm.base_fields}
             self._add_mapping_inputs()
         else:
-            self.fields = {"name": self.fields["name"]}
+            self.fields = {name: self.fields[name] for name in ("name", *RowFilterForm.base_fields)}
+            self.show_filter(feed.settings.only, feed.header)
         self._add_answer_inputs()
         self.order_fields(["name", "id_column"])
 
@@ -104,7 +107,8 @@ class FeedForm(ParseForm):
         formats = {name: changed[name] for name in ("id_column", *REMEMBERED_SETTINGS) if name in changed}
         answers = {question: self.cleaned_data[f"answer_{question}"] for question in settings.answers}
         kept = {question: answer for question, answer in answers.items() if answer}
-        return settings.replace(columns=settings.columns | columns, answers=kept, **formats)
+        only = self.cleaned_data.get("only", settings.only)
+        return settings.replace(columns=settings.columns | columns, answers=kept, only=only, **formats)
 
     def update(self, feed: Feed) -> None:
         """Change a feed, without saving it."""

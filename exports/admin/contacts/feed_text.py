@@ -58,4 +58,6 @@ def list_formats(feed: Feed) -> list[tuple[str, str]]:
             formats.append((str(field.label), dict(field.widget.choices).get(value, value)))
     if feed.settings.null_marker:
         formats.append(("Read as empty", feed.settings.null_marker))
+    if feed.settings.only:
+        formats.append(("Takes only the rows whose", str(feed.settings.only)))
     return formats

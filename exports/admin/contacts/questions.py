@@ -18,7 +18,7 @@ class AnswerForm(forms.Form):
     """Offers the likely answers, and preselects none.
 
     Args:
-        example: The words that the encodings read differently. Empty if the user may not view contacts.
+        example: The words that the encodings read differently, or the new values. Empty without access to contacts.
     """
 
     question = forms.CharField(widget=forms.HiddenInput)
@@ -26,10 +26,12 @@ class AnswerForm(forms.Form):
     def __init__(self, asked: Risk, example: bytes, **kwargs: Any) -> None:
         super().__init__(initial={"question": asked.question}, **kwargs)
         self._code = asked.code
-        self._example = example
+        self._example = example if asked.question == Question.ENCODING else b""
         self._labels = ANSWERS[Question(asked.question)]
         likely = {answer: self._label(answer) for answer in asked.choices}
         self.fields["answer"] = forms.ChoiceField(label="Which is right?", choices=likely, widget=forms.RadioSelect)
+        if asked.question == Question.NEW_VALUES and example:
+            self.fields["answer"].label = f"What about {example.decode()}?"
         if asked.question == Question.ENCODING:
             others = [name for name in ENCODINGS if name not in likely and not name.startswith("utf-")]
             self.fields["answer"].choices = likely | {_OTHER: "Neither"}  # type: ignore[attr-defined]

@@ -200,6 +200,8 @@ class _Finder:
             needed = fold_names(name for name, key in feed.settings.columns.items() if key not in refilled) - dropped
         if feed.settings.id_column:
             needed.add(fold_name(feed.settings.id_column))
+        if feed.settings.only:
+            needed.add(fold_name(feed.settings.only.column))
         return needed <= self._names and self._takes_no_others_column(feed)
 
     def _takes_no_others_column(self, feed: Feed) -> bool:

@@ -48,6 +48,8 @@ def _learn(match: FeedMatch, table: Table, report: Report, columns: dict[str, st
         columns=columns,
         answers=list_answers(match) | table.answers.used,
         omissions=feed.settings.omissions | table.answers.omissions,
+        only=feed.settings.only if used.only is None else used.only,
+        skipped_values=used.skipped_values or feed.settings.skipped_values,
         **formats,
     )
     expected = [name for name in feed.header if name not in match.header and _may_return(name, used)]

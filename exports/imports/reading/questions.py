@@ -43,6 +43,7 @@ ANSWERS: Final[Mapping[Question, Mapping[str, str]]] = {
         DateOrder.MDY: "Read this file and later ones month first",
         KEEP: "Keep the date format, and treat those dates as invalid",
     },
+    Question.NEW_VALUES: {READ: "Take the rows with these values too", SKIP: "Skip the rows with these values"},
     Question.OPT_OUT: {
         YES_LEAVES_OUT: "“Yes” leaves a person out",
         NO_LEAVES_OUT: "“No” or an empty cell leaves a person out",
@@ -57,7 +58,7 @@ class QuestionError(ContactDataError):
     """A file cannot be read without the answers to these results of `make_question()`.
 
     Args:
-        example: Words that the answers read differently. They are contact data, and are kept only as long as the file.
+        example: The words that the question is about. They are contact data, and are kept only as long as the file.
     """
 
     def __init__(self, *questions: Risk, example: bytes = b"") -> None:

@@ -83,7 +83,7 @@ class Report:
     further_risks: list[Risk] = field(default_factory=list)
     """The runner adds these to `risks` after its check for unusual deletions, which any other risk suppresses."""
     joined_columns: set[str] = field(default_factory=set)
-    """The columns that are read as a part of another, and so are not ignored even without a field."""
+    """The columns that are read as a part of another or by a filter, and so are not ignored even without a field."""
     deleted_numbers: list[int] = field(default_factory=list)
     kept_numbers: list[int] = field(default_factory=list)
     late_opt_outs: BitMap64 = field(default_factory=BitMap64)

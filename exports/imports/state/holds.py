@@ -17,6 +17,8 @@ from typing import Final
 
 from django.db.models import Q
 
+from exports.import_settings import ImportSettings
+from exports.imports.feeds.filters import includes
 from exports.imports.state import sync_files
 from exports.models import (
     ContactImport,
@@ -36,9 +38,13 @@ from exports.purposes import ALL_PURPOSES
 _BRINGS_DATA: Final = ~Q(source=ImportSource.FIELD) & (
     Q(mode=ImportMode.FULL)
     | Q(target=ImportTarget.OBJECTIONS)
+    | Q(settings__has_key="only")
     | ~Q(added=0, changed=0, unchanged=0, deleted=0, kept_newer=0)
 )
-"""Excludes a field change, and a merge of no contacts or entries, which a broken job can write."""
+"""Excludes a field change, and a merge of no contacts or entries, which a broken job can write.
+
+A filter may well take no row.
+"""
 _IS_OTHER_SOURCE: Final = IS_UNCONFIRMED & Q(mode=ImportMode.MERGE, risks__contains=[{"kind": RiskKind.SHARED_FIELD}])
 """Matches a merge that waits to start a feed beside the one that fills its fields, whose files lack its opt-outs."""
 
@@ -143,7 +149,8 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
     earlier = ContactImport.objects.with_same_target(record).filter(created_at__lt=record.created_at)
     if record.mode == ImportMode.MERGE and not record.sync_id:
         repeated = earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
-        return _keep_same_purposes(repeated, record)
+        ids = [each.id for each in repeated.only("settings") if _says_all_of(record.settings, each.settings)]
+        return earlier.filter(id__in=ids)
 
     is_same_source = Q(source=record.source, sync=record.sync_id)
     has_no_newer_data = Q(as_of=None) | Q(as_of__lte=record.as_of or record.created_at)
@@ -155,13 +162,16 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
     return earlier.filter(is_covered).exclude(_IS_OTHER_SOURCE)
 
 
-def _keep_same_purposes(imports: ContactImportQuerySet, record: ContactImport) -> ContactImportQuerySet:
-    """Leave out the files whose rows, although the same, object to a purpose that those of `record` do not."""
-    covered = set(record.settings.purposes)
-    if not covered:
-        return imports
-    ids = [each.id for each in imports.only("settings") if covered.issuperset(each.settings.purposes or ALL_PURPOSES)]
-    return imports.filter(id__in=ids)
+def _says_all_of(later: ImportSettings, earlier: ImportSettings) -> bool:
+    """Return whether an import takes each row that an earlier one of the same file does, for each of its purposes."""
+    if not set(later.purposes or ALL_PURPOSES).issuperset(earlier.purposes or ALL_PURPOSES):
+        return False
+    if not later.only:
+        return True
+    if earlier.only:
+        return includes(later.only, earlier.only)
+    # It takes all rows, unless it has left its filter to its feed.
+    return earlier.only is None and bool(later.feed_name) and earlier.feed_name == later.feed_name
 
 
 def _find_replaced(file: SyncFile) -> SyncFileQuerySet:

@@ -255,6 +255,8 @@ def choose_feed(record: ContactImport, name: str, feed: Feed | None) -> bool:
         # The chosen feed decides about all that it knows. The fields that a preview had planned are suggested again.
         cleared = dict.fromkeys(("id_column", *REMEMBERED_SETTINGS))
         settings = settings.replace(columns={}, column_order=[], field_types={}, opt_out_values={}, **cleared)
+    elif feed and feed.settings.only:
+        settings = settings.replace(only=feed.settings.only)
     paused = ContactImport.objects.filter(id=record.id, status__in=PAUSED_STATUSES)
     values = {"needs_review": True, "detail": "", "preview_digest": "", "confirmed_by": ""}
     return paused.update(status=ImportStatus.MAPPING, feed=feed, settings=settings, **values) > 0

@@ -25,6 +25,7 @@ from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
 from exports.imports.checking.lost_rows import check_lost_rows
+from exports.imports.feeds.filters import choose_filter
 from exports.imports.feeds.matching import FeedMatch
 from exports.imports.reading.aliases import MAIN_HEADERS, count_known_headers, simplify
 from exports.imports.reading.headers import recognize_headers
@@ -39,6 +40,7 @@ from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table, is_unnamed
 from exports.imports.reporting.report import Report
 from exports.imports.reporting.row_fingerprints import mask_times
+from exports.imports.targets.chosen_rows import ChosenRows, find_filter_column
 from exports.imports.targets.importer import Importer
 from exports.imports.targets.row_purposes import PURPOSES
 from exports.models import Contact, ContactImport, ImportStatus, ImportTarget
@@ -110,13 +112,17 @@ class IdentifierImporter(Importer):
             _read_header_as_data(table)
         _check_mapping(settings.columns, table, list_mappable(parts, self.record.target))
         self._match = self.find_feed(table)
+        # The record gets the filter too, which decides whose holds this import ends.
+        self.record.settings = settings = settings.replace(only=choose_filter(self.record, self._match.feed))
 
         columns = self._find_part_columns(table, parts, only_part)
         phones = [name for name, part in columns.items() if part == "phone"]
         for name, kind in find_code_columns(table, phones).items():
             if name not in settings.columns:
                 columns[name] = kind
-        if CHANGE not in columns.values() and (change_column := _find_change_column(table, columns)):
+        # An outcome such as "Remove" deletes no entry.
+        taken = [*columns, find_filter_column(table.header, settings.only)]
+        if CHANGE not in columns.values() and (change_column := _find_change_column(table, taken)):
             columns[change_column] = CHANGE
         settings = settings.replace(columns=columns)
 
@@ -177,7 +183,7 @@ class IdentifierImporter(Importer):
         phones = [name for name, part in settings.columns.items() if part == "phone"]
         split_phones = find_split_phones(table, phones, settings.columns)
 
-        for read in table.read(settings, report):
+        for read in self._read_chosen(table, report):
             table.inspect(read.lines, read.records, report)
             rows = list(map(_split_record, read.records))
             join_split_phones(rows, split_phones)
@@ -203,8 +209,19 @@ class IdentifierImporter(Importer):
                 yield from self._follow_changes(batch, changes, report)
             else:
                 yield batch
-            self.rows_read += len(rows)
+
+    def _read_chosen(self, table: Table, report: Report) -> Iterator[Batch]:
+        """Yield the rows that the import's filter takes. Nothing else in the other rows is looked at."""
+        only = report.settings.only
+        chosen = ChosenRows(only, self._match, table, report) if only else None
+        for read in table.read(report.settings, report):
+            batch = chosen.select(read) if chosen else read
+            if batch.lines:
+                yield batch
+            self.rows_read += len(read.lines)
             self.checkpoint(self.rows_read, table.get_percent())
+        if chosen:
+            chosen.finish()
 
     def delete_row(self, line: int, row: Subject, report: Report) -> None:
         raise NotImplementedError
@@ -257,8 +274,9 @@ class IdentifierImporter(Importer):
                     f"{self.deletion_effect} If it means something else, ignore the column.",
                 )
             )
-        if 100 * self._partly_unusable > MAX_UNREADABLE_PERCENT * self.rows_read:
-            summary = f"{self._partly_unusable:,} of {self.rows_read:,} rows have a phone number that cannot be used."
+        chosen = self.rows_read - report.counts["not_chosen"]
+        if 100 * self._partly_unusable > MAX_UNREADABLE_PERCENT * chosen:
+            summary = f"{self._partly_unusable:,} of {chosen:,} rows have a phone number that cannot be used."
             report.risks.append(Risk(RiskKind.UNUSABLE_VALUES, summary, "Are these the right columns?"))
         if self._without_country:
             summary = f"Phone numbers without a country code: {self._without_country:,}."
@@ -267,7 +285,7 @@ class IdentifierImporter(Importer):
                 advice = "Correct their countries, which are not recognized."
             report.risks.append(Risk(RiskKind.UNUSABLE_VALUES, summary, f"They find nobody. {advice}"))
         count = report.counts["unreadable"]
-        total = max(self.rows_read, count)
+        total = max(chosen, count)
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
             report.risks.append(
                 Risk(

@@ -20,7 +20,7 @@ class Command(ImportCommand):
         super().add_arguments(parser)
         parser.add_argument("--list", required=True, metavar="NAME")
         parser.add_argument("--replace", action="store_true", help="also remove the entries that the file lacks")
-        self.add_map_argument(parser)
+        self.add_identifier_arguments(parser)
 
     def get_target(self, tenant: Tenant, options: dict[str, Any]) -> dict[str, Any]:
         target = IdentifierList.objects.filter(tenant=tenant, name=options["list"]).first()

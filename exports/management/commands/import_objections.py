@@ -18,7 +18,7 @@ class Command(ImportCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         super().add_arguments(parser)
-        self.add_map_argument(parser)
+        self.add_identifier_arguments(parser)
         parser.add_argument(
             "--purposes",
             action="extend",
