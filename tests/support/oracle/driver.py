@@ -570,23 +570,11 @@ class Driver:
         for point in {point for point, _ in hooks}:
             failpoints.arm(point, _chain([action for each, action in hooks if each == point]))
         try:
-            job = self._run_attempts(get_export(job_id), result)
+            job = run_to_end(self.servers.worker, get_export(job_id), result)
         finally:
             failpoints.disarm()
         result.status, result.delivery_key = job.status, job.delivery_key
         result.counts = AuthorizedFile.objects.filter(job_id=job_id).values_list("counts", flat=True).first() or {}
-
-    def _run_attempts(self, job: ExportJob, result: Result) -> ExportJob:
-        for _ in range(MAX_ATTEMPTS):
-            self.servers.worker.run(job)
-            job = get_export(job.id)
-            if job.status not in (Status.QUEUED, Status.RUNNING):
-                return job
-            requeue(job)
-            for hold in Hold.objects.filter(job_id=job.id, ended_at=None):
-                result.was_held = True
-                run_as("api", end_hold, EndHoldRequest(hold_id=hold.id, ended_by=USER, reason="Checked"))
-        raise AssertionError(f"I12: an export never ends; it is held by {list(Hold.objects.filter(ended_at=None))}")
 
     def _reject(self, index: int, name: str) -> None:
         rejection = self._get_inbox(index) / f"{name}.rejected"
@@ -622,6 +610,20 @@ class Driver:
 
 
 SAME_TERMS = (Terms.__annotations__.keys() & {*Contract.model_fields, *SftpTerms.model_fields}) - {"folder", "filters"}
+
+
+def run_to_end(worker: LocalWorker, job: ExportJob, result: Result) -> ExportJob:
+    """Run an export until it ends, and release each safety hold."""
+    for _ in range(MAX_ATTEMPTS):
+        worker.run(job)
+        job = get_export(job.id)
+        if job.status not in (Status.QUEUED, Status.RUNNING):
+            return job
+        requeue(job)
+        for hold in Hold.objects.filter(job_id=job.id, ended_at=None):
+            result.was_held = True
+            run_as("api", end_hold, EndHoldRequest(hold_id=hold.id, ended_by=USER, reason="Checked"))
+    raise AssertionError(f"I12: an export never ends; it is held by {list(Hold.objects.filter(ended_at=None))}")
 
 
 def _apply_layout(described: dict[str, Any], terms: Terms) -> dict[str, Any]:
