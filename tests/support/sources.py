@@ -220,7 +220,7 @@ class Office:
         assert RoleClient().put(url, {"values": values}, "application/json", headers=self._headers).status_code == 200
 
     def post_merge(self, text: str) -> None:
-        url = "/api/v1/imports/?columns=" + quote('{"consent": "consent"}')
+        url = "/api/v1/imports/?feed=Merges&columns=" + quote('{"consent": "consent"}')
         assert RoleClient().post(url, text, "text/csv", headers=self._headers).status_code == 201
 
     def list_alarms(self) -> list[str]:

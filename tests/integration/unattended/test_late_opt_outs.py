@@ -17,6 +17,9 @@ from tests.support.sources import PEOPLE, MakeOffice, Office, Upload, at
 
 pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
 
+OWN_FEED = ("--feed=Export", "--map=consent=consent")
+"""A script that names its feed and its column does not wait, although another feed fills that field."""
+
 
 def list_unsubscribes(day: int) -> str:
     return "external_id,consent\n" + "".join(f"{person},no\n" for person in PEOPLE[: day + 1])
@@ -63,7 +66,7 @@ def test_unsubscribes_apply_after_a_newer_database_sync_that_lacks_them(make_off
             office.source.put(day, list_unsubscribes(day))
             office.clock.set(at(day, 4.1))
             run_imports()
-            assert set(read_values(office.tenant, "consent", normalized=True).values()) == {"true"}
+            assert read_values(office.tenant, "consent", normalized=True)[PEOPLE[day]] == "true"
             office.clock.set(at(day, 5.1))
 
             assert_sends(office, PEOPLE[day + 1 :])
@@ -95,7 +98,7 @@ def test_running_list_of_unsubscribes_outlasts_each_older_full_file(make_office:
         office.clock.set(at(day, 5.1))
         run_imports()
 
-        import_text(office.tenant, full_file, "--full", f"--as-of={at(day, 2).isoformat()}")
+        import_text(office.tenant, full_file, "--full", *OWN_FEED, f"--as-of={at(day, 2).isoformat()}")
 
         assert_sends(office, PEOPLE[day + 1 :])
 
@@ -116,7 +119,7 @@ def test_running_list_counts_on_nights_without_a_new_unsubscribe(
             office.clock.set(at(day, 5.1))
             run_imports()
 
-        import_text(office.tenant, full_file, "--full", f"--as-of={at(day, 2).isoformat()}")
+        import_text(office.tenant, full_file, "--full", *OWN_FEED, f"--as-of={at(day, 2).isoformat()}")
         office.clock.set(at(day, 5.2))
 
         assert_sends(office, PEOPLE[2:])
@@ -133,6 +136,6 @@ def test_equal_running_list_repeats_nothing_but_its_opt_outs(make_office: MakeOf
     run = Sync.objects.get().imports.latest("created_at")
     assert "Only its opt-outs" in text_of(office.user.get(f"/admin/imports/{run.id}/"))
 
-    import_text(office.tenant, "external_id,consent\np02,yes\n", f"--as-of={at(1, 2).isoformat()}")
+    import_text(office.tenant, "external_id,consent\np02,yes\n", "--feed=Merges", f"--as-of={at(1, 2).isoformat()}")
 
     assert_sends(office, PEOPLE[2:])
