@@ -4,6 +4,8 @@ from collections.abc import Callable
 
 import pytest
 
+from exports.choices import FieldType
+from exports.contacts.fields import add_field
 from exports.contacts.store import save_contacts
 from exports.models import Contact, Destination, PrivacyRequest, Tenant
 from exports.privacy.subjects import find_suppressing_requests
@@ -108,3 +110,31 @@ def test_possible_matches_of_two_organizations_are_decided_together(open_tab: Ca
     page.get_by_text("No match waits for a decision.").wait_for()
 
     assert {str(each) for each in Contact.objects.all() if find_suppressing_requests(each)} == {"S-1", "C-1"}
+
+
+def test_spouse_neither_gets_nor_erases_her_data(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> None:
+    add_field(tenant.id, "spouse", "Spouse phone", FieldType.PHONE)
+    zoe = {"given_name": "Zoe", "email": "zoe@example.org", "spouse": "+44 7400 123456", "notes": "Her son is ill"}
+    save_contacts(tenant.id, {"C-1": zoe})
+    officer = open_tab(UserFactory.create(tenants=[tenant], role="Privacy officers"))
+
+    page = officer.open("/admin/privacy-requests/search/")
+    page.get_by_label("Email address").fill("zoe@example.org")
+    page.keyboard.press("Enter")
+    page.get_by_text("Fields in the download").click()
+    page.get_by_label("Notes").uncheck()
+    officer.check_accessibility("privacy-download")
+    with page.expect_download() as download:
+        page.get_by_role("button", name="Download their data").click()
+    answer = download.value.path().read_text()
+    assert [text for text in ("Zoe", "123456", "Her son") if text in answer] == ["Zoe"]
+
+    page = officer.open("/admin/privacy-requests/search/")
+    page.get_by_label("Phone number").fill("+44 7400 123456")
+    page.keyboard.press("Enter")
+    page.get_by_text("Found in “Spouse phone”, which is someone else's").wait_for()
+    page.locator("[name=confirms_erasure]").check()
+    page.get_by_role("button", name="Erase permanently").click()
+    page.get_by_role("heading", name="Is this the same person?").wait_for()
+
+    assert find_suppressing_requests(Contact.objects.get())
