@@ -4,6 +4,8 @@ from typing import Any
 
 import pytest
 
+from exports.choices import FieldType
+from exports.contacts.fields import add_field
 from exports.contacts.store import save_contacts
 from exports.models import Contact, PrivacyRequest
 from tests.support.console.pages import fields_of, signed_in, text_of
@@ -19,6 +21,7 @@ pytestmark = [
 HOME = {"street": "7 Elm St", "postal_code": "60601"}
 ANN = {"given_name": "Ann", "family_name": "Adler", **HOME}
 EMAIL = {"email": "ann@example.org"}
+ASSISTANT = {"email": "pat@example.org"}
 
 
 class Search:
@@ -26,7 +29,8 @@ class Search:
 
     def __init__(self, other: dict[str, str], entered: dict[str, str]) -> None:
         first, self.second = TenantFactory.create_batch(2)
-        save_contacts(first.id, {"7": ANN | EMAIL})
+        add_field(first.id, "assistant", "Assistant email", FieldType.EMAIL)
+        save_contacts(first.id, {"7": ANN | EMAIL | {"assistant": ASSISTANT["email"]}})
         save_contacts(self.second.id, {"x": other})
         self._officer = signed_in(UserFactory.create(tenants=[first, self.second], role="Privacy officers"))
         self.page = self._officer.post(f"{PAGES}search/", {"_tenant": first.id, **entered})
@@ -63,6 +67,15 @@ def test_id_from_another_system_erases_no_stranger_in_another_tenant(writer: dic
     assert Search(ANN | EMAIL, {"external_id": "7", **writer}).erase().status_code == 302
 
     assert list_stored() == {"7", "x"}
+
+
+def test_erasure_does_not_follow_her_assistant_into_another_tenant() -> None:
+    search = Search(ANN, EMAIL)
+    assert search.erase().status_code == 302
+
+    save_contacts(search.second.id, {"pat": ASSISTANT})
+
+    assert list_stored() == {"x", "pat"}
 
 
 def test_contact_that_the_user_deselects_is_not_followed() -> None:
