@@ -166,7 +166,8 @@ class _Finder:
         if namesakes := [feed for feed in closest if is_namesake(feed, record)]:
             return namesakes[-1]
         if not record.settings.needs_mode:
-            closest = [feed for feed in closest if feed.upload_mode in {"", record.mode}]
+            # A list's first file replaces it, and the later ones that add to it need the same filter.
+            closest = [feed for feed in closest if feed.upload_mode in {"", record.mode} or feed.settings.only]
         closest = [feed for feed in closest if feed.upload_mode] or closest
         return closest[0] if len(closest) == 1 else None
 

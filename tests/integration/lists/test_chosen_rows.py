@@ -48,9 +48,11 @@ def fill(target: IdentifierList, content: str, *arguments: str, name: str = "cal
     return ContactImport.objects.latest("created_at")
 
 
-def upload(user: RoleClient, target: IdentifierList, content: str, **values: str) -> ContactImport:
-    file = SimpleUploadedFile("calls.csv", content.encode())
-    assert submit_form(user, f"/admin/lists/{target.id}/upload/", file=file, mode="merge", **values).status_code == 302
+def upload(
+    user: RoleClient, target: IdentifierList, content: str, name: str = "calls.csv", mode: str = "merge", **values: str
+) -> ContactImport:
+    file = SimpleUploadedFile(name, content.encode())
+    assert submit_form(user, f"/admin/lists/{target.id}/upload/", file=file, mode=mode, **values).status_code == 302
     return run_latest()
 
 
@@ -108,7 +110,7 @@ def test_only_a_call_that_names_its_feed_inherits_the_filter(stop_list: Identifi
 
 
 def test_upload_inherits_the_filter_only_if_it_has_the_column(owner: RoleClient, stop_list: IdentifierList) -> None:
-    upload(owner, stop_list, write("DO NOT CALL", "Pledged"), **CHOICE)
+    upload(owner, stop_list, write("DO NOT CALL", "Pledged"), name="spring.csv", mode="full", **CHOICE)
 
     assert count(upload(owner, stop_list, write("Pledged", "Pledged", "DO NOT CALL"))) == (1, 2)
     assert count(upload(owner, stop_list, lines("phone", "+49 30 1111111"))) == (1, 0)
