@@ -43,6 +43,7 @@ nav:
       - reference/feeds.md
       - reference/reading-files.md
       - reference/lists.md
+      - reference/campaigns.md
       - reference/partners.md
       - reference/partner-files.md
       - reference/names-and-deltas.md

@@ -217,6 +217,8 @@ class Authorization(StrEnum):
 
     After three such rebuilds in a row, the next file is authorized despite changed values.
     """
+    FILE_SENT = "FileSent"
+    """The file must be rebuilt, because a further one counts for "not sent recently". The statement was not run."""
     STOP_RECORDED = "StopRecorded"
     ORIGINAL_COMPLETED = "OriginalCompleted"
     LEASE_LAPSED = "LeaseLapsed"

@@ -67,7 +67,7 @@ CONTRACT: Final = Format("contract", version=5, upgrades={3: _use_date_patterns}
 DRAFT: Final = Format("draft", version=5, upgrades={3: _use_date_patterns})
 """Some of a contract's terms, in the flat shape that forms use. The values may be invalid."""
 SELECTION: Final = Format("selection", version=4)
-EVIDENCE: Final = Format("delivery evidence", version=6, upgrades={4: _mark_undecided_answer})
+EVIDENCE: Final = Format("delivery evidence", version=7, upgrades={4: _mark_undecided_answer})
 """Database functions also read some keys, through `exports_evidence()`. Those must keep their meaning."""
 IMPORT_SETTINGS: Final = Format("import", version=6)
 

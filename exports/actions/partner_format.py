@@ -22,9 +22,10 @@ from exports.contracts.checks import check_time_zone
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.selection import COLUMN_VALUE
 from exports.errors import ExportError, NewerDataError
+from exports.files.campaign_terms import MAX_PARTNERS, Days, NotSentRecently, RowLimit
 from exports.files.conditions import Fields
-from exports.files.selections import build_selection, get_conditions, get_rule
-from exports.models import Schedule
+from exports.files.selections import build_selection, get_conditions, get_limit, get_not_sent_recently, get_rule
+from exports.models import Destination, Schedule
 from exports.models.schedules import due_times
 from exports.stored_formats import CONTRACT, VERSION_KEY
 
@@ -58,6 +59,24 @@ class PartnerFileError(ExportError):
         self.problems = list(problems)
 
 
+class NamedRecently(ContractPart):
+    """`NotSentRecently` with the partners' names, because another installation has other IDs."""
+
+    partners: tuple[Name, ...] = Field(min_length=1, max_length=MAX_PARTNERS)
+    days: Days
+
+    @classmethod
+    def of(cls, term: NotSentRecently) -> NamedRecently:
+        names = Destination.objects.filter(id__in=term.partners).values_list("name", flat=True)
+        return cls.model_construct(partners=tuple(sorted(names)), days=term.days)
+
+    def resolve(self, tenant_id: UUID) -> NotSentRecently:
+        ids = dict(Destination.objects.filter(tenant_id=tenant_id, name__in=self.partners).values_list("name", "id"))
+        if unknown := [name for name in self.partners if name not in ids]:
+            raise PartnerFileError(*(f"not_sent_recently: There is no partner named “{name}”." for name in unknown))
+        return NotSentRecently(partners=tuple(ids.values()), days=self.days)
+
+
 class ScheduleTerms(ContractPart):
     name: Name = ""
     cron: Line
@@ -68,7 +87,9 @@ class ScheduleTerms(ContractPart):
     column_values: dict[str, Annotated[str, Field(pattern=COLUMN_VALUE)]] = {}
     conditions: Conditions = ()
     is_stop_file: bool | None = None
+    not_sent_recently: NamedRecently | None = None
     one_row_per: OneRowPer | None = None
+    limit: RowLimit | None = None
 
     @field_validator("cron")
     @classmethod
@@ -84,12 +105,16 @@ class ScheduleTerms(ContractPart):
     @classmethod
     def of(cls, schedule: Schedule) -> ScheduleTerms:
         """Describe a stored schedule. It is not validated again, because the rules may have become stricter."""
-        conditions: Conditions = ()
-        one_row_per = None
-        if schedule.selection:
-            conditions = get_conditions(schedule.selection)
-            one_row_per = get_rule(schedule.selection)
-
+        rules: dict[str, Any] = {}
+        if selection := schedule.selection:
+            recently = get_not_sent_recently(selection)
+            rules = {
+                "conditions": get_conditions(selection),
+                "is_stop_file": selection.is_stop_file,
+                "not_sent_recently": NamedRecently.of(recently) if recently else None,
+                "one_row_per": get_rule(selection),
+                "limit": get_limit(selection),
+            }
         return cls.model_construct(
             name=schedule.name,
             cron=schedule.cron_line,
@@ -98,17 +123,30 @@ class ScheduleTerms(ContractPart):
             window_hours=schedule.window_hours,
             waits=schedule.waits,
             column_values=schedule.column_values,
-            conditions=conditions,
-            is_stop_file=schedule.selection.is_stop_file if schedule.selection else None,
-            one_row_per=one_row_per,
+            **rules,
         )
 
+    def renamed(self, old: str, new: str) -> Self:
+        """Return these terms for a copy of their partner. If they name the original, they then name the copy."""
+        term = self.not_sent_recently
+        if term is None:
+            return self
+        partners = tuple(new if name == old else name for name in term.partners)
+        return self.model_copy(update={"not_sent_recently": term.model_copy(update={"partners": partners})})
+
     def build(self, tenant_id: UUID) -> Schedule:
-        """Return an unsaved schedule, with an unsaved selection."""
-        values = self.model_dump(exclude={"cron", "conditions", "is_stop_file", "one_row_per"})
-        if self.conditions or self.one_row_per:
+        """Return an unsaved schedule, with an unsaved selection. Raise PartnerFileError for an unknown partner."""
+        values = self.model_dump(include={"name", "time_zone", "enabled", "window_hours", "waits", "column_values"})
+        if self.conditions or self.not_sent_recently or self.one_row_per or self.limit:
             values["selection"], _ = build_selection(
-                tenant_id, uuid4(), self.conditions, None, self.one_row_per, is_stop_file=self.is_stop_file
+                tenant_id,
+                uuid4(),
+                self.conditions,
+                None,
+                self.one_row_per,
+                is_stop_file=self.is_stop_file,
+                not_sent_recently=self.not_sent_recently.resolve(tenant_id) if self.not_sent_recently else None,
+                limit=self.limit,
             )
         return build_schedule(cron_line=self.cron, **values)
 
@@ -125,6 +163,7 @@ class PartnerFile(ContractPart):
     def parse(cls, text: str, *, name: str = "") -> Self:
         """Validate a file by the rules for new contracts, or raise PartnerFileError. `name` replaces the file's own."""
         document = _read_toml(text)
+        own_name = document.get("name")
         if name:
             document["name"] = name
 
@@ -147,6 +186,10 @@ class PartnerFile(ContractPart):
 
         if file.contract.connection.credential:
             raise PartnerFileError("credential_id: Remove this key. A file cannot choose a stored credential.")
+        if file.schedules and isinstance(own_name, str):
+            return file.model_copy(
+                update={"schedules": tuple(each.renamed(own_name, file.name) for each in file.schedules)}
+            )
         return file
 
 
@@ -184,6 +227,8 @@ def _list_used_fields(contract: Contract, schedules: list[ScheduleTerms]) -> set
     for schedule in schedules:
         keys.update(list_field_keys(schedule.conditions))
         rules.append(schedule.one_row_per)
+        if schedule.limit:
+            keys.add(schedule.limit.prefer)
     for rule in rules:
         if rule:
             keys.update((rule.field, rule.prefer))

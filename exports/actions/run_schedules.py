@@ -9,7 +9,7 @@ from exports.actions.create_export import get_cancellation_window
 from exports.background.backlogs import Backlog
 from exports.background.cron import run_due
 from exports.models import ExportJob, RunOutcome, Schedule, ScheduleRun
-from exports.queries.empty_days import is_empty_day
+from exports.queries.empty_days import find_empty_outcome
 from exports.queries.rewinds import find_open_rewind
 from exports.queries.unfinished_runs import is_run_blocked
 from exports.states import derive_delivery_key
@@ -46,8 +46,8 @@ def _start(schedule: Schedule, now: datetime) -> datetime | None:
     outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_run_blocked(schedule, due_at), waits=schedule.waits)
     if outcome is None:
         return None
-    if outcome is RunOutcome.STARTED and is_empty_day(schedule, due_at):
-        outcome = RunOutcome.NOBODY
+    if outcome is RunOutcome.STARTED:
+        outcome = find_empty_outcome(schedule, due_at) or outcome
     record_run(schedule, due_at, outcome)
     return due_at
 

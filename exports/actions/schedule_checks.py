@@ -112,6 +112,8 @@ def find_overlap(destination: Destination, changes: Sequence[ScheduleChange]) ->
     others = _list_enabled(destination, changes)
     for schedule in changed:
         others.remove(schedule)
+        if Mailing(destination, schedule.selection, {}).never_repeats_people:
+            continue
         for other in others:
             if schedule.column_values != other.column_values or not have_same_people(destination, schedule, other):
                 continue
@@ -172,7 +174,7 @@ def find_early_run(old: Schedule, new: Schedule) -> EarlyRun | None:
     """Return the next run of `new` if it is earlier than that of `old`, unless `old` has never run."""
     if new.next_run_at is None:
         return None
-    runs = old.runs.filter(outcome__in=(RunOutcome.STARTED, RunOutcome.NOBODY))
+    runs = old.runs.filter(outcome__in=(RunOutcome.STARTED, RunOutcome.NOBODY, RunOutcome.ALL_SENT))
     last_run_at = runs.aggregate(last=Max("due_at"))["last"]
     if last_run_at is None:
         return None

@@ -58,6 +58,8 @@ STOP_FILE: Final = "A stop file: no opt-out field applies"
 _STEP_REASONS: Final = {
     StepKind.LISTED_IDS: "The export lists other contacts by ID.",
     StepKind.PRIVACY_REQUESTS: "A privacy request leaves the contact out.",
+    StepKind.SENT_RECENTLY: "The contact was sent recently, or shares its row with one that was.",
+    StepKind.LIMIT: "The export has a limit, and other contacts fill its rows.",
     StepKind.EMPTY_KEY: "The contact has no value in the key column.",
 }
 
@@ -151,10 +153,12 @@ def list_selection_fields(query: ContactQuery) -> list[str]:
     if query.numbers is not None:
         keys.add(EXTERNAL_ID)
     if rule := query.one_row_per:
-        keys.add(rule.field)
+        keys.update((rule.field, rule.prefer))
+    if query.limit:
+        keys.add(query.limit.prefer)
 
-    labels = []
-    for key in keys:
+    labels = ["recent files"] if query.sent else []
+    for key in filter(None, keys):
         if key in LIST_FIELDS:
             labels.append(LIST_FIELDS[key].label)
         else:
@@ -162,11 +166,12 @@ def list_selection_fields(query: ContactQuery) -> list[str]:
     return sorted(labels)
 
 
-def describe_preference(key: str, fields: Fields) -> str:
-    """Say which contact a "one row per" rule keeps, given the key of the field by which it ranks them."""
-    if key not in fields:
+def describe_preference(key: str, fields: Fields, *, lowest: bool = False) -> str:
+    """Say which contacts are preferred, given the key of the field by which they are ranked."""
+    if key not in fields or not TYPES[fields[key].type].superlatives:
         return key or "the contact added first"
-    return f"the {TYPES[fields[key].type].superlative} {fields[key].label}"
+    greatest, least = TYPES[fields[key].type].superlatives
+    return f"the {least if lowest else greatest} {fields[key].label}"
 
 
 def describe_explanation(explanation: Explanation, contact: Contact, fields: Fields) -> str:

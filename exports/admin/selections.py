@@ -19,6 +19,14 @@ from exports.admin.base.formats import counted
 from exports.admin.base.forms import ActionForm, DestinationField, conditional, radio_choice
 from exports.admin.base.purposes import NEEDS_ANSWER, StopFileField
 from exports.admin.base.views import FormPage
+from exports.admin.campaign_terms import (
+    CAMPAIGN_INPUTS,
+    describe_limit,
+    describe_not_sent_recently,
+    make_campaign_inputs,
+    read_limit,
+    read_not_sent_recently,
+)
 from exports.admin.conditions import AudienceConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import STOP_FILE, describe_condition, describe_rule, describe_who
 from exports.contacts.conditions import OneRowPer, read_stored
@@ -29,13 +37,29 @@ from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.listed_ids import check_id_count, read_pasted_ids
 from exports.files.opt_outs import makes_stop_file, selects_opt_outs
-from exports.files.selections import build_selection, check_selection, get_conditions, get_rule, list_valid_conditions
+from exports.files.selections import (
+    build_selection,
+    check_selection,
+    get_conditions,
+    get_limit,
+    get_not_sent_recently,
+    get_rule,
+    list_valid_conditions,
+)
 from exports.models import Contact, Destination, Schedule, Selection
 from exports.queries.exports import as_uuid
 
 MAX_SHOWN_IDS: Final = 50
 
-_SELECTION_INPUTS: Final = ("destination", "is_stop_file", "external_ids", "merge_by", "prefer", NON_FIELD_ERRORS)
+_SELECTION_INPUTS: Final = (
+    "destination",
+    "is_stop_file",
+    "external_ids",
+    "merge_by",
+    "prefer",
+    *CAMPAIGN_INPUTS,
+    NON_FIELD_ERRORS,
+)
 
 
 class Audience(TextChoices):
@@ -44,7 +68,7 @@ class Audience(TextChoices):
 
 
 def get_audience(selection: Selection | None) -> Audience:
-    """Return the choice behind an export's or a schedule's selection. A rule that merges rows narrows no audience."""
+    """Return the choice behind an export's or a schedule's selection. Only conditions and IDs narrow an audience."""
     if selection is not None and (selection.conditions or selection.numbers is not None):
         return Audience.SOME
     return Audience.EVERYONE
@@ -65,8 +89,12 @@ def describe_selection(selection: Selection) -> list[str]:
         lines.append(STOP_FILE)
     elif selection.is_stop_file is False:
         lines.append("Not a stop file")
+    if term := get_not_sent_recently(selection):
+        lines.append(describe_not_sent_recently(term))
     if rule := get_rule(selection):
         lines.append(f"One row per {describe_rule(rule, fields)}")
+    if limit := get_limit(selection):
+        lines.append(describe_limit(limit, fields))
     if selection.numbers is not None:
         lines.append(f"{counted(len(selection.numbers), 'contact')} listed by ID")
     if selection.unknown_count:
@@ -157,6 +185,8 @@ class SelectionForm(ActionForm):
 
         if not (self.contract and self.contract.one_row_per):
             self.fields.update(make_rule_inputs(self.contact_fields, previous.one_row_per if previous else None))
+        if self.partner:
+            self.fields.update(make_campaign_inputs(self.partner.tenant_id, self.contact_fields, previous))
         self._initial_rows = self.initial.get("conditions", previous.conditions if previous else [])
         self.conditions = AudienceConditionFormSet(
             kwargs.get("data"), contact_fields=self.contact_fields, rows=self._initial_rows
@@ -264,12 +294,21 @@ class SelectionForm(ActionForm):
         rule = None
         if entered_rule := read_rule(self):
             rule = OneRowPer.model_validate(entered_rule)
-        if not is_narrowed and rule is None:
+        not_sent_recently = read_not_sent_recently(self)
+        limit = read_limit(self)
+        if not (is_narrowed or rule or not_sent_recently or limit):
             return
 
         request_id = self.cleaned_data.get("request_id") or uuid.uuid4()
         self.selection, unknown_ids = build_selection(
-            self.partner.tenant_id, request_id, self.conditions.items, external_ids, rule, is_stop_file=is_stop_file
+            self.partner.tenant_id,
+            request_id,
+            self.conditions.items,
+            external_ids,
+            rule,
+            is_stop_file=is_stop_file,
+            not_sent_recently=not_sent_recently,
+            limit=limit,
         )
         if self.may_view_contacts:
             self.unknown_ids = unknown_ids

@@ -164,6 +164,8 @@ class ExportViewSet(ClientViewSet):
                 requested.get("external_ids"),
                 requested.get("one_row_per"),
                 is_stop_file=requested.get("is_stop_file"),
+                not_sent_recently=requested.get("not_sent_recently"),
+                limit=requested.get("limit"),
             )
             if ClientScope.READ_CONTACTS in self.client.scopes:
                 report["unknown_ids"] = unknown_ids

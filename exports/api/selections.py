@@ -21,6 +21,7 @@ from exports.contacts.conditions import (
     walk,
 )
 from exports.contracts.contract import list_problems
+from exports.files.campaign_terms import MAX_DAYS, MAX_PARTNERS, MAX_ROWS, NotSentRecently, RowLimit
 from exports.files.selections import MAX_LISTED_CONTACTS
 
 
@@ -93,6 +94,36 @@ class OneRowPerSerializer(StrictSerializer):
         return _parse(OneRowPer, attrs)
 
 
+class NotSentRecentlySerializer(StrictSerializer):
+    """Leaves out whoever these destinations got recently. Under `one_row_per`, that leaves out their whole group."""
+
+    partners = serializers.ListField(
+        child=serializers.UUIDField(), min_length=1, max_length=MAX_PARTNERS, help_text="The IDs of destinations."
+    )
+    days = serializers.IntegerField(
+        min_value=1, max_value=MAX_DAYS, help_text="How many calendar days before that of the file also count."
+    )
+
+    def validate(self, attrs: dict[str, Any]) -> NotSentRecently:
+        return _parse(NotSentRecently, attrs)
+
+
+class RowLimitSerializer(StrictSerializer):
+    """Sends at most this many rows, chosen after every other step."""
+
+    rows = serializers.IntegerField(min_value=1, max_value=MAX_ROWS)
+    prefer = serializers.CharField(
+        required=False,
+        allow_blank=True,
+        max_length=200,
+        help_text="A number or date field whose greatest values are sent. Without one, the rows are a random sample.",
+    )
+    lowest = serializers.BooleanField(required=False, help_text="Prefer the lowest numbers or the earliest dates.")
+
+    def validate(self, attrs: dict[str, Any]) -> RowLimit:
+        return _parse(RowLimit, attrs)
+
+
 class SelectionBody(StrictSerializer):
     """The criteria that restrict an export to certain contacts.
 
@@ -100,7 +131,9 @@ class SelectionBody(StrictSerializer):
     """
 
     conditions = serializers.ListField(child=EntryField(), required=False, max_length=MAX_CONDITIONS)
+    not_sent_recently = NotSentRecentlySerializer(required=False)
     one_row_per = OneRowPerSerializer(required=False)
+    limit = RowLimitSerializer(required=False)
     is_stop_file = serializers.BooleanField(
         required=False,
         help_text="For conditions that select opt-outs. True if the file lists people whom the partner must not "
@@ -126,6 +159,6 @@ class SelectionBody(StrictSerializer):
         """
         if not any(value for name, value in attrs.items() if name != "is_stop_file"):
             raise serializers.ValidationError(
-                "Give `conditions`, `external_ids` or `one_row_per`, or omit `selection`."
+                "Give `conditions`, `external_ids`, `not_sent_recently`, `one_row_per` or `limit`, or omit `selection`."
             )
         return attrs

@@ -20,14 +20,14 @@ class TypeDefinition:
         make_parser: Returns the function that normalizes non-blank values.
         example: A valid value, for hints, error messages and fictitious contacts.
         is_category: Whether the values describe groups of people, so that an erasure leaves them in conditions.
-        superlative: The word for the greatest value, if "one row per" can prefer a contact by this type.
+        superlatives: The words for the greatest and the least value, if contacts can be preferred by this type.
     """
 
     make_parser: Callable[[ParseOptions], Parser]
     operators: tuple[Operator, ...]
     example: str
     is_category: bool = False
-    superlative: str = ""
+    superlatives: tuple[str, ...] = ()
 
 
 _EQUALITY: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF)
@@ -58,7 +58,7 @@ TYPES: Final[dict[str, TypeDefinition]] = {
         make_parser=lambda options: partial(normalization.normalize_date, order=options.date_order),
         operators=(*_EQUALITY, *DATE_WINDOWS, *_PRESENCE),
         example="2027-01-31",
-        superlative="latest",
+        superlatives=("latest", "earliest"),
     ),
     FieldType.NUMBER: TypeDefinition(
         make_parser=lambda options: partial(
@@ -66,7 +66,7 @@ TYPES: Final[dict[str, TypeDefinition]] = {
         ),
         operators=(*_EQUALITY, Operator.GREATER, Operator.LESS, *_PRESENCE),
         example="12.5",
-        superlative="highest",
+        superlatives=("highest", "lowest"),
     ),
     FieldType.BOOLEAN: TypeDefinition(
         make_parser=lambda _: normalization.normalize_boolean,

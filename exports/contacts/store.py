@@ -107,13 +107,11 @@ SELECT * FROM updated
 ON CONFLICT (contact_id) DO UPDATE SET hashes = excluded.hashes, search_terms = excluded.search_terms
 WHERE (lookup.hashes, lookup.search_terms) IS DISTINCT FROM (excluded.hashes, excluded.search_terms)
 """
-# Only live contacts are merged into households, so a tombstone keeps no hashes for that.
 _DELETE: Final = f"""
 WITH deleted AS (
     UPDATE contacts
     SET external_id = NULL, originals = '{{}}', normalized = '{{}}', has_invalid = false, keys_digest = NULL,
-        row_hash = NULL, family_name_hash = NULL, mailbox_hash = NULL,
-        updated_at = clock_timestamp(), deleted_at = clock_timestamp()
+        row_hash = NULL, updated_at = clock_timestamp(), deleted_at = clock_timestamp()
     WHERE tenant_id = %(tenant_id)s AND id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL
     RETURNING id, {_HASHES}),
 unindexed AS (

@@ -60,6 +60,7 @@ class NotPublishedReason(StrEnum):
     CONTACT_SUPPRESSED = "contact_suppressed"
     CONTACT_DELETED = "contact_deleted"
     LIST_CHANGED = "list_changed"
+    FILE_SENT = "file_sent"
     CONTACT_CHANGED = "contact_changed"
     """The database function `exports_is_starving` counts the attempts that ended for this reason."""
 

@@ -10,7 +10,7 @@ import json
 import re
 import select
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager, suppress
 from datetime import date, datetime
 from functools import lru_cache
@@ -27,7 +27,7 @@ from psycopg.pq.abc import PGconn, PGresult
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
-from exports.contacts.conditions import FilterEntry, OneRowPer, find_list_conditions
+from exports.contacts.conditions import find_list_conditions
 from exports.contacts.fields import get_fields
 from exports.contracts.checks import describe_character, find_missing_character
 from exports.contracts.contract import ContentTerms
@@ -116,10 +116,7 @@ def build(
     contract_id: UUID | None = None,
     name: str = "contacts.csv",
     day: date | None = None,
-    conditions: Sequence[FilterEntry] = (),
-    numbers: Sequence[int] | None = None,
-    one_row_per: OneRowPer | None = None,
-    is_stop_file: bool | None = None,
+    query: ContactQuery | None = None,
     progress: Callable[[int, int], None] = lambda _rows, _size: None,
 ) -> ExportFile:
     """Build the file for an export attempt from a single snapshot of the contacts.
@@ -132,6 +129,7 @@ def build(
             unless the export has a selection of its own, merges contacts or uses a list.
         day: The date for anniversaries, and for header and trailer records. Defaults to today in the contract's
             time zone.
+        query: The query for this contract and day, if the export has a selection of its own.
         progress: A function that is called after each block is written. It receives the row count
             and the byte count so far.
 
@@ -143,30 +141,19 @@ def build(
     today = datetime.now(ZoneInfo(contract.time_zone)).date()
     copy = _CopyReader(contract, stop)
     try:
-        uses_lists = bool(find_list_conditions([*contract.filters, *conditions]))
-        is_merged = bool(contract.one_row_per or one_row_per)
-        settings = dict(SETTINGS)
-        if is_merged or uses_lists:
-            settings |= LARGE_MEMORY
-        if uses_lists and not is_merged and numbers is None and not contract.order:
-            # The planner assumes that a list removes most contacts, and would sort the rest on disk.
-            settings["enable_sort"] = "off"
+        is_cacheable = not (contract.only_changes or contract.one_row_per or find_list_conditions(contract.filters))
+        if query is None and not (is_cacheable and contract_id):
+            query = ContactQuery.load(tenant_id, contract, day=day)
 
-        if contract.only_changes:
-            query = ContactQuery.load(
-                tenant_id, contract, conditions, numbers, one_row_per, day=day, is_stop_file=is_stop_file
-            )
+        if query and contract.only_changes:
             statements = _compose_delta_build(query, job_id, attempt_id)
-        elif contract_id is None or conditions or numbers is not None or is_merged or uses_lists:
-            query = ContactQuery.load(
-                tenant_id, contract, conditions, numbers, one_row_per, day=day, is_stop_file=is_stop_file
-            )
-            statements = _compose_full_build(_compose_full_queries(query), settings, attempt_id)
+        elif query:
+            statements = _compose_full_build(_compose_full_queries(query), _choose_settings(query), attempt_id)
         else:
             may_test_fields = contract.filters or contract.purposes
             fields = tuple(execute(_FIELDS, {"tenant_id": tenant_id})) if may_test_fields else ()
             queries = _get_cached_queries(tenant_id, contract, day, contract_id, today, fields)
-            statements = _compose_full_build(queries, settings, attempt_id)
+            statements = _compose_full_build(queries, SETTINGS, attempt_id)
 
         copy.check_stop()
         with create_file(job_id, attempt_id) as stream, _borrow_connection() as connection:
@@ -205,6 +192,17 @@ def build(
     except Exception as error:  # noqa: BLE001 - any message may quote a contact
         failure = _translate_error(error, contract, copy.rows + 1)
     raise failure  # outside the handler, so that it does not chain a database error that quotes a contact
+
+
+def _choose_settings(query: ContactQuery) -> dict[str, str]:
+    if query.compares_contacts:
+        return SETTINGS | LARGE_MEMORY
+    if not query.list_conditions:
+        return SETTINGS
+    if query.numbers is not None or query.contract.order:
+        return SETTINGS | LARGE_MEMORY
+    # The planner assumes that a list removes most contacts, and would sort the rest on disk.
+    return SETTINGS | LARGE_MEMORY | {"enable_sort": "off"}
 
 
 @contextmanager

@@ -252,7 +252,7 @@ def compose_merge_key(rule: OneRowPer, fields: Fields) -> sql.Composable:
         if rule.field == HOUSEHOLD:
             return sql.SQL("(contact.mailbox_hash # contact.family_name_hash)")  # In PostgreSQL, # is XOR.
         return sql.SQL("contact.mailbox_hash")
-    key = _compose_key(get_field(rule.field, fields))
+    key = compose_field_key(get_field(rule.field, fields))
     return sql.SQL("CASE WHEN NOT {} THEN {} END").format(compose_is_placeholder(rule, fields), key)
 
 
@@ -272,10 +272,10 @@ def compose_is_placeholder(rule: OneRowPer | None, fields: Fields) -> sql.Compos
     if rule is None or rule.field in ADDRESS_RULES:
         return sql.SQL("false")
     field = get_field(rule.field, fields)
-    return _IS_PLACEHOLDER.format(key=_compose_key(field), tenant=field.tenant_id, names=MIN_SHARING_NAMES)
+    return _IS_PLACEHOLDER.format(key=compose_field_key(field), tenant=field.tenant_id, names=MIN_SHARING_NAMES)
 
 
-def _compose_key(field: ContactField) -> sql.Composable:
+def compose_field_key(field: ContactField) -> sql.Composable:
     if TYPES[field.type].is_category:
         raise SelectionError(f"{field.label} has the type {field.type}, which cannot identify a household or person.")
     if field.type != FieldType.TEXT:
@@ -285,12 +285,12 @@ def _compose_key(field: ContactField) -> sql.Composable:
     return key.format(normalized_sql(field), original_sql(field))
 
 
-def compose_preference(rule: OneRowPer, fields: Fields) -> sql.Composable:
-    """Return the expression whose greatest value wins among merged contacts."""
-    if not rule.prefer:
+def compose_preference(key: str, fields: Fields) -> sql.Composable:
+    """Return the value by which contacts are preferred, given a number or date field's key, or none."""
+    if not key:
         return sql.SQL("NULL::int")
-    field = get_field(rule.prefer, fields)
-    if not TYPES[field.type].superlative:
+    field = get_field(key, fields)
+    if not TYPES[field.type].superlatives:
         raise SelectionError(f"{field.label} has the type {field.type}. Prefer contacts by a number or a date.")
     return compose_value(field)
 

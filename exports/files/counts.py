@@ -19,7 +19,9 @@ class StepKind(StrEnum):
     INVALID_VALUES = "invalid_values"
     LISTED_IDS = "listed_ids"
     PRIVACY_REQUESTS = "privacy_requests"
+    SENT_RECENTLY = "sent_recently"
     ONE_ROW_PER = "one_row_per"
+    LIMIT = "limit"
     EMPTY_KEY = "empty_key"
     DUPLICATE_KEY = "duplicate_key"
     UNCHANGED = "unchanged"
@@ -124,8 +126,15 @@ class BuildCounts(BaseModel):
         """The number of contacts that the contract selects, ignoring a one-off selection and "one row per"."""
         if self.before_narrowing is not None:
             return self.before_narrowing
-        merged = sum(exclusion.count for exclusion in self.exclusions if exclusion.step is StepKind.ONE_ROW_PER)
-        return self.selected + merged
+        return self.selected + self._count_excluded(StepKind.ONE_ROW_PER)
+
+    @property
+    def is_all_sent(self) -> bool:
+        """Whether nobody is selected only because everyone was sent recently."""
+        return self.selected == 0 and self._count_excluded(StepKind.SENT_RECENTLY) > 0
+
+    def _count_excluded(self, step: StepKind) -> int:
+        return sum(exclusion.count for exclusion in self.exclusions if exclusion.step is step)
 
     @property
     def rows(self) -> int:

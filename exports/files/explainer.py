@@ -67,7 +67,7 @@ class Explainer:
             if step.predicate and not self._is_true(step.predicate):
                 is_unverifiable = any(map(self._is_true, _list_unverifiable_tests(query, step)))
                 return Explanation(step, None, _list_tested_fields(query, step), is_unverifiable)
-        return self._explain_rule(query) or self._explain_key(query)
+        return self._explain_rule(query) or self._explain_limit(query) or self._explain_key(query)
 
     def _explain_rule(self, query: ContactQuery) -> Explanation | None:
         """Compare the contact with those that compete for its row, because they share its merge key."""
@@ -80,8 +80,14 @@ class Explainer:
         judged = query.judge(sql.SQL("contact.id = {} OR {}").format(number, self._shares(merge_key)))
         select = sql.SQL("SELECT winner FROM ({}) judged WHERE id = {} AND winner <> id").format(judged, number)
         for (winner,) in self._read(select.as_string()):
-            return Explanation(query.steps[-1], self._find_contact(winner))
+            return Explanation(query.steps[query.find_step(StepKind.ONE_ROW_PER)], self._find_contact(winner))
         return None
+
+    def _explain_limit(self, query: ContactQuery) -> Explanation | None:
+        if not query.limit:
+            return None
+        select = sql.SQL("{} AND contact.id = {}").format(query.select(sql.SQL("")), self._contact.id)
+        return None if self._read(select.as_string()) else Explanation(query.steps[query.find_step(StepKind.LIMIT)])
 
     def _explain_key(self, query: ContactQuery) -> Explanation | None:
         """Return why a delta would leave out the selected contact because of its row key, or None if it would not."""

@@ -1,4 +1,4 @@
-"""Creates, validates and applies one-off selections.
+"""Creates, reads and validates one-off selections.
 
 A one-off selection limits a single export to some of the contacts that the partner's contract selects.
 """
@@ -6,8 +6,6 @@ A one-off selection limits a single export to some of the contacts that the part
 import json
 import uuid
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import replace
-from datetime import date
 from typing import Final, NamedTuple
 from uuid import UUID
 
@@ -17,12 +15,12 @@ from exports.contacts.conditions import Conditions, FilterEntry, OneRowPer, find
 from exports.contacts.fields import get_fields
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import normalize_id
-from exports.contracts.contract import ContentTerms, Contract
+from exports.contracts.contract import Contract
 from exports.contracts.versions import read_contract
 from exports.errors import NewerDataError, SelectionError
+from exports.files.campaign_terms import NotSentRecently, RowLimit
 from exports.files.conditions import Fields, compose_entry, compose_merge_key, compose_preference
-from exports.files.source import ContactQuery
-from exports.models import Contact, IdentifierList, Schedule, Selection
+from exports.models import Contact, Destination, IdentifierList, Schedule, Selection
 from exports.models.for_policy import ExportForPolicy
 from exports.stored_formats import SELECTION, has_unknown_option
 
@@ -37,6 +35,8 @@ ERASED: Final = "A condition of the selection named an erased person or a delete
 
 _CONDITIONS: Final = TypeAdapter(Conditions)
 _RULE: Final[TypeAdapter[OneRowPer | None]] = TypeAdapter(OneRowPer | None)
+_NOT_SENT_RECENTLY: Final[TypeAdapter[NotSentRecently | None]] = TypeAdapter(NotSentRecently | None)
+_LIMIT: Final[TypeAdapter[RowLimit | None]] = TypeAdapter(RowLimit | None)
 
 
 class BuiltSelection(NamedTuple):
@@ -52,6 +52,8 @@ def build_selection(
     one_row_per: OneRowPer | None = None,
     *,
     is_stop_file: bool | None = None,
+    not_sent_recently: NotSentRecently | None = None,
+    limit: RowLimit | None = None,
 ) -> BuiltSelection:
     """Build an unsaved `Selection`, resolving any external IDs to the tenant's current contacts.
 
@@ -74,14 +76,19 @@ def build_selection(
 
     stored_conditions = [condition.model_dump(mode="json") for condition in conditions]
     stored_rule = one_row_per.model_dump() if one_row_per else None
-    # Without an answer, the ID is the one that a request had before an upgrade, so that its retry is recognized.
-    answer = {} if is_stop_file is None else {"is_stop_file": is_stop_file}
-    content = [stored_conditions, ids, stored_rule, *answer.values()]
+    optional = {
+        "is_stop_file": is_stop_file,
+        "not_sent_recently": not_sent_recently.model_dump(mode="json") if not_sent_recently else None,
+        "limit": limit.model_dump() if limit else None,
+    }
+    # Without these terms, the ID is the one that a request had before an upgrade, so that its retry is recognized.
+    given = {name: term for name, term in optional.items() if term is not None}
+    content = [stored_conditions, ids, stored_rule, *given.values()]
     fingerprint = get_hasher(tenant_id).hash_id(json.dumps(content, sort_keys=True))
     selection = Selection(
         id=uuid.uuid5(request_id, str(fingerprint)),
         tenant_id=tenant_id,
-        rules={"conditions": stored_conditions, "one_row_per": stored_rule, **answer},
+        rules={"conditions": stored_conditions, "one_row_per": stored_rule, **given},
         numbers=numbers,
         unknown_count=len(unknown_ids),
     )
@@ -129,6 +136,14 @@ def get_rule(selection: Selection) -> OneRowPer | None:
     return _parse(_RULE, selection.one_row_per)
 
 
+def get_not_sent_recently(selection: Selection) -> NotSentRecently | None:
+    return _parse(_NOT_SENT_RECENTLY, selection.not_sent_recently)
+
+
+def get_limit(selection: Selection) -> RowLimit | None:
+    return _parse(_LIMIT, selection.limit)
+
+
 def _parse[Parsed](adapter: TypeAdapter[Parsed], stored: object) -> Parsed:
     try:
         return adapter.validate_python(stored)
@@ -137,24 +152,6 @@ def _parse[Parsed](adapter: TypeAdapter[Parsed], stored: object) -> Parsed:
         if has_unknown_option(error):
             raise NewerDataError(SELECTION.name) from None
         raise SelectionError(ERASED, "Choose the contacts again.") from None
-
-
-def load_query(
-    tenant_id: UUID, contract: ContentTerms, selection: Selection | None, *, day: date | None = None
-) -> ContactQuery:
-    return apply_selection(ContactQuery.load(tenant_id, contract, day=day), selection)
-
-
-def apply_selection(query: ContactQuery, selection: Selection | None) -> ContactQuery:
-    if selection is None:
-        return query
-    return replace(
-        query,
-        conditions=get_conditions(selection),
-        numbers=selection.numbers,
-        one_row_per=get_rule(selection),
-        is_stop_file=selection.is_stop_file,
-    )
 
 
 def find_contract_conflict(
@@ -167,7 +164,7 @@ def find_contract_conflict(
 ) -> str:
     """Return why an export with this selection and these values is rejected under `contract`, or an empty string.
 
-    Given the tenant's `fields` and `lists`, it takes no query.
+    Given the tenant's `fields` and `lists`, only "not sent recently" takes a query.
     """
     if conflict := contract.find_value_conflict(column_values):
         return conflict
@@ -204,4 +201,27 @@ def check_selection(
         if contract is not None and contract.one_row_per not in {None, rule}:
             raise SelectionError(RULE_IS_FIXED)
         compose_merge_key(rule, fields)
-        compose_preference(rule, fields)
+        compose_preference(rule.prefer, fields)
+    if limit := get_limit(selection):
+        compose_preference(limit.prefer, fields)
+    if term := get_not_sent_recently(selection):
+        _check_partners(term, selection.tenant_id)
+
+
+def _check_partners(term: NotSentRecently, tenant_id: UUID) -> None:
+    """Raise SelectionError unless the records can say whom these partners got in the whole period."""
+    partners = Destination.objects.filter(tenant_id=tenant_id, id__in=term.partners).order_by("name")
+    if len(partners) < len(term.partners):
+        raise SelectionError("“Not sent recently” names a partner that this organization does not have.")
+    for partner in partners:
+        contract = read_contract(partner.active_contract_id)
+        if contract and contract.only_changes:
+            raise SelectionError(
+                f"{partner.name} receives only changes, so its recent files do not say whom it has.",
+                "Remove it from “Not sent recently”.",
+            )
+        if contract and contract.keep_days < term.days:
+            raise SelectionError(
+                f"The record of whom {partner.name} got is kept for only {contract.keep_days:,} days.",
+                "Enter no more days than that under “Not sent recently”.",
+            )

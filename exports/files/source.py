@@ -27,6 +27,7 @@ from exports.contacts.conditions import (
 from exports.contacts.fields import EXTERNAL_ID, get_fields, is_invalid_sql, is_spreadsheet_error_sql
 from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.contract import ContentTerms
+from exports.files.campaign_terms import RowLimit, compose_rank
 from exports.files.columns import compose_cell, compose_counts, count_cut_cells
 from exports.files.conditions import (
     Fields,
@@ -48,6 +49,7 @@ from exports.files.opt_outs import (
     list_validity_conditions,
 )
 from exports.files.ordering import compose_sorted
+from exports.files.sent_contacts import SentContacts
 from exports.models import ContactField, IdentifierList
 from exports.purposes import read_purposes
 from exports.sql import execute
@@ -72,6 +74,11 @@ SELECT id, external_id, winner, CASE WHEN winner <> id THEN {step} ELSE step END
 FROM (SELECT *, CASE WHEN step IS NULL AND merge_key IS NOT NULL THEN {winner} END AS winner
       FROM ({judged}) judged
       WINDOW household AS (PARTITION BY merge_key, step ORDER BY preference DESC NULLS LAST, id)) ranked""")
+_LIMITED: Final = sql.SQL("""
+SELECT id, external_id,
+       coalesce(step, CASE WHEN row_number() OVER (ORDER BY step IS NOT NULL, rank, id) > {rows} THEN {step} END)
+       AS step{columns}
+FROM ({judged}) judged""")
 _FIRST: Final = sql.SQL("first_value(id) OVER (household ROWS UNBOUNDED PRECEDING)")
 # An empty country agrees with the only other one at an address. If there are several, each has its own winner, and so
 # has the empty one. A window for each country would take a second sort.
@@ -97,7 +104,7 @@ ORDER BY page.position""")
 _LARGEST_GROUPS: Final = sql.SQL("""
 SELECT winner || (array_remove(array_agg(id), winner))[:{others}], count(*)
 FROM ({judged}) judged WHERE winner IS NOT NULL
-GROUP BY winner HAVING count(*) > 1 ORDER BY count(*) DESC, winner LIMIT {limit}""")
+GROUP BY winner HAVING count(*) > 1 AND bool_or(step IS NULL) ORDER BY count(*) DESC, winner LIMIT {limit}""")
 _STATISTICS: Final = sql.SQL("""
 SELECT jsonb_strip_nulls(jsonb_build_object(
     'selected', {selected},
@@ -133,7 +140,7 @@ class QueryStep(NamedTuple):
     """One step of a selection.
 
     Attributes:
-        predicate: SQL that is true if `contact` passes. None for "one row per", which depends on other contacts.
+        predicate: SQL that is true if `contact` passes. None for "one row per" and a limit, where contacts compete.
         entry: The condition or group, if the step is one.
     """
 
@@ -161,6 +168,8 @@ class ContactQuery:
         lists: The tenant's lists, if they are already loaded.
         day: The day of the file, from which anniversaries count; see `find_file_time()`. None means today.
         is_stop_file: The answer that was given with `conditions`.
+        sent: The contacts that "not sent recently" leaves out.
+        delivery_key: The seed of a `limit` that takes a random sample.
     """
 
     tenant_id: UUID
@@ -172,29 +181,13 @@ class ContactQuery:
     lists: Sequence[IdentifierList] | None = None
     day: date | None = None
     is_stop_file: bool | None = None
+    sent: SentContacts | None = None
+    limit: RowLimit | None = None
+    delivery_key: str = ""
 
     @classmethod
-    def load(
-        cls,
-        tenant_id: UUID,
-        contract: ContentTerms,
-        conditions: Sequence[FilterEntry] = (),
-        numbers: Sequence[int] | None = None,
-        one_row_per: OneRowPer | None = None,
-        *,
-        day: date | None = None,
-        is_stop_file: bool | None = None,
-    ) -> Self:
-        return cls(
-            tenant_id,
-            contract,
-            get_fields(tenant_id),
-            conditions,
-            numbers,
-            one_row_per,
-            day=day,
-            is_stop_file=is_stop_file,
-        )
+    def load(cls, tenant_id: UUID, contract: ContentTerms, *, day: date | None = None) -> Self:
+        return cls(tenant_id, contract, get_fields(tenant_id), day=day)
 
     @property
     def rule(self) -> OneRowPer | None:
@@ -202,7 +195,13 @@ class ContactQuery:
 
     @property
     def is_narrowed(self) -> bool:
-        return bool(self.conditions) or self.numbers is not None or self.rule != self.contract.one_row_per
+        has_own_rule = self.rule != self.contract.one_row_per
+        return bool(self.conditions or self.sent or self.limit) or self.numbers is not None or has_own_rule
+
+    @property
+    def compares_contacts(self) -> bool:
+        """Whether contacts compete for rows, so that some steps have no predicate."""
+        return bool(self.rule or self.limit)
 
     @property
     def list_conditions(self) -> list[Condition]:
@@ -238,13 +237,22 @@ class ContactQuery:
             is_listed = sql.SQL("contact.id = ANY ({}::bigint[])").format(list(self.numbers))
             steps.append(QueryStep(StepKind.LISTED_IDS, "Not listed by ID", is_listed))
         steps.append(QueryStep(StepKind.PRIVACY_REQUESTS, "Privacy requests", self._is_not_suppressed()))
+        if self.sent:
+            is_unsent = self.sent.compose_passes(self.rule, self.fields)
+            steps.append(QueryStep(StepKind.SENT_RECENTLY, "Sent recently", is_unsent))
         if self.rule:
             if self.rule.field in ADDRESS_RULES:
                 key = ADDRESS_RULES[self.rule.field].lower()
             else:
                 key = get_field(self.rule.field, self.fields).label
             steps.append(QueryStep(StepKind.ONE_ROW_PER, f"Same {key}"))
+        if self.limit:
+            steps.append(QueryStep(StepKind.LIMIT, f"Beyond the first {self.limit.rows:,}"))
         return steps
+
+    def find_step(self, kind: StepKind) -> int:
+        """Return the index in `steps` of the first step of this kind."""
+        return [step.kind for step in self.steps].index(kind)
 
     def cells(self) -> sql.Composed:
         """Return the SQL select list `cell_0, cell_1, ...`, with one expression for each column of the file."""
@@ -260,7 +268,7 @@ class ContactQuery:
         The contacts table has the alias `contact`. The statement has no ORDER BY clause.
         """
         passes = self.passes
-        if self.rule:
+        if self.compares_contacts:
             judged = self.judge(passes, is_eligible=True, address=sql.SQL("contact.ctid"))
             return _WINNERS.format(expressions=expressions, judged=judged)
         return sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {}").format(expressions, self._is_live(), passes)
@@ -286,7 +294,7 @@ class ContactQuery:
     def _select_in_order(self, expressions: sql.Composable, names: Sequence[str]) -> sql.Composed:
         if self.contract.order:
             return compose_sorted(self.select, expressions, names, self.contract, self.fields)
-        order = sql.Identifier("winner" if self.rule else "contact", "external_id")
+        order = sql.Identifier("winner" if self.compares_contacts else "contact", "external_id")
         return sql.SQL("{} ORDER BY {}").format(self.select(expressions), order)
 
     def judge(self, scope: sql.Composable, *, is_eligible: bool = False, **columns: sql.Composable) -> sql.Composed:
@@ -296,18 +304,31 @@ class ContactQuery:
         `winner` is the contact that is sent in its place.
 
         Args:
-            scope: A predicate for the contacts to judge. It must include those that they may be merged with.
+            scope: A predicate for the contacts to judge. It must include those with which they compete.
             is_eligible: Whether `scope` already ensures that they pass all steps before "one row per".
             columns: Further expressions on `contact` to select.
         """
+        if not self.limit:
+            return self._judge_before_limit(scope, columns, is_eligible=is_eligible)
+        rank = compose_rank(self.limit, self.fields, self.delivery_key)
+        return _LIMITED.format(
+            rows=self.limit.rows,
+            step=self.find_step(StepKind.LIMIT),
+            columns=_list_names([*columns, "winner"] if self.rule else columns),
+            judged=self._judge_before_limit(scope, columns | {"rank": rank}, is_eligible=is_eligible),
+        )
+
+    def _judge_before_limit(
+        self, scope: sql.Composable, columns: dict[str, sql.Composable], *, is_eligible: bool
+    ) -> sql.Composed:
         failure = sql.SQL("WHEN ({}) IS NOT TRUE THEN {}")
         failures = [failure.format(step.predicate, index) for index, step in enumerate(self.steps) if step.predicate]
 
-        names = sql.Composed([sql.SQL(", {}").format(sql.Identifier(name)) for name in columns])
+        names = _list_names(columns)
         winner: sql.Composable = _FIRST
         if self.rule:
             columns["merge_key"] = compose_merge_key(self.rule, self.fields)
-            columns["preference"] = compose_preference(self.rule, self.fields)
+            columns["preference"] = compose_preference(self.rule.prefer, self.fields)
             if country := compose_merge_country(self.rule, self.fields):
                 columns["country"] = country
                 winner = _FIRST_OF_COUNTRY
@@ -320,7 +341,7 @@ class ContactQuery:
         )
         if not self.rule:
             return judged
-        return _MERGED.format(step=len(self.steps) - 1, columns=names, judged=judged, winner=winner)
+        return _MERGED.format(step=self.find_step(StepKind.ONE_ROW_PER), columns=names, judged=judged, winner=winner)
 
     def validate(self) -> None:
         """Raise SelectionError if a column or filter condition is invalid for the tenant's contact fields."""
@@ -331,7 +352,7 @@ class ContactQuery:
         return int(count)
 
     def exists(self) -> bool:
-        """Return whether anyone is selected. "One row per" cannot change that, so the search ends at the first."""
+        """Return whether anyone is selected. Competing for rows cannot change that, so the search ends at the first."""
         select = sql.SQL("SELECT EXISTS (SELECT FROM contacts contact WHERE {} AND {})")
         ((found,),) = execute(select.format(self._is_live(), self.passes).as_string(), prepare=False)
         return bool(found)
@@ -540,6 +561,10 @@ class ContactQuery:
         return sql.SQL("(({}) AND {} AND ({}) IS NOT TRUE)").format(
             self._has_invalid(), sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
         )
+
+
+def _list_names(columns: Iterable[str]) -> sql.Composed:
+    return sql.Composed([sql.SQL(", {}").format(sql.Identifier(name)) for name in columns])
 
 
 def _list_keys(tests: Mapping[str, sql.Composable]) -> sql.Composed:

@@ -1,4 +1,4 @@
-"""Contracts, drafts and selections can say that they are stop files, which the previous release cannot read."""
+"""Stop files and the terms for campaigns, which the previous release cannot read."""
 
 from django.db import migrations
 

@@ -16,6 +16,7 @@ class DeletionCause(models.TextChoices):
     EXPIRY = "Expiry", "Expired"
     ERASURE = "Erasure", "Deleted by an erasure"
     REWIND = "Rewind", "Deleted after a restore or failover"
+    SUPERSEDED = "Superseded", "Deleted for a later export"
 
 
 class StoredFileQuerySet(models.QuerySet["StoredFile"]):

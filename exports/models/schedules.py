@@ -115,6 +115,7 @@ class RunOutcome(models.TextChoices):
     SKIPPED = "Skipped", "Skipped: an earlier export was unfinished"
     DISABLED = "Disabled", "Skipped: exports to the partner were disabled"
     NOBODY = "Nobody", "No file: nobody had an anniversary"
+    ALL_SENT = "AllSent", "No file: everyone was sent recently"
     DROPPED = "Dropped", "Settled in the review after a restore or failover"
 
 

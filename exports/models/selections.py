@@ -13,8 +13,8 @@ from exports.stored_formats import SELECTION
 class Selection(models.Model):
     """A filter that limits which contacts an export includes.
 
-    A selection consists of conditions, a list of contacts, a "one row per" rule, or several of these.
-    The contract's own filter still applies.
+    A selection consists of conditions, a list of contacts, "not sent recently", a "one row per" rule, a limit, or
+    several of these. The contract's own filter still applies.
 
     Exports and schedules store only the selection's ID. This keeps personal data out of the append-only
     tables.
@@ -31,7 +31,7 @@ class Selection(models.Model):
     """
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+")
     rules = VersionedJSONField(SELECTION)
-    """An object with the keys `conditions` and `one_row_per`, and `is_stop_file` if that was answered."""
+    """An object with the keys `conditions` and `one_row_per`, and any of the further terms below."""
     numbers = ArrayField(models.BigIntegerField(), null=True)
     """The internal IDs (`Contact.id`) of the contacts to which this selection is limited.
 
@@ -65,3 +65,15 @@ class Selection(models.Model):
         """Whether the opt-outs that it selects are a list of people not to contact. None if nobody has said."""
         answer: bool | None = self.rules.get("is_stop_file")
         return answer
+
+    @property
+    def not_sent_recently(self) -> dict[str, Any] | None:
+        """An `exports.files.campaign_terms.NotSentRecently`, as JSON."""
+        term: dict[str, Any] | None = self.rules.get("not_sent_recently")
+        return term
+
+    @property
+    def limit(self) -> dict[str, Any] | None:
+        """An `exports.files.campaign_terms.RowLimit`, as JSON."""
+        term: dict[str, Any] | None = self.rules.get("limit")
+        return term

@@ -1,6 +1,6 @@
-"""Finds the scheduled runs for which nobody has an anniversary, so that nobody has to cancel an empty export.
+"""Finds the scheduled runs that rightly have nobody to send, so that nobody has to cancel an empty export.
 
-The answer is no in any doubt. The export is then started, and its safety checks hold it if it is empty.
+In any doubt the export is started, and its safety checks stop it if it is empty.
 """
 
 import logging
@@ -17,11 +17,12 @@ from exports.choices import Operator
 from exports.contacts.conditions import ANNIVERSARIES, Condition, ConditionGroup, FilterEntry, walk
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
+from exports.files.narrowing import load_query
 from exports.files.review import count_file
 from exports.files.safety import Check
-from exports.files.selections import find_contract_conflict, load_query
+from exports.files.selections import find_contract_conflict
 from exports.files.source import ContactQuery
-from exports.models import ContactImport, ImportStatus, Schedule, Sync
+from exports.models import ContactImport, ImportStatus, RunOutcome, Schedule, Sync
 from exports.models.base import ClockTimestamp
 from exports.queries.findings import list_findings
 from exports.queries.mailings import Mailing
@@ -33,28 +34,42 @@ MAX_QUERY_SECONDS: Final = 5.0
 """The limit for each query. Other schedules wait meanwhile."""
 
 
-def is_empty_day(schedule: Schedule, due_at: datetime) -> bool:
-    """Return whether a run would select nobody, only because nobody has an anniversary on its day."""
+def find_empty_outcome(schedule: Schedule, due_at: datetime) -> RunOutcome | None:
+    """Return why a run needs no file: everyone was sent recently, or nobody has an anniversary. None if it does."""
     partner = schedule.destination
     contract = read_contract(partner.active_contract_id)
-    if contract is None or contract.send_empty or not Mailing(partner, schedule.selection, {}).counts_anniversaries:
-        return False
+    if contract is None or contract.send_empty:
+        return None
+    counts_anniversaries = Mailing(partner, schedule.selection, {}).counts_anniversaries
+    if not (counts_anniversaries or (schedule.selection and schedule.selection.not_sent_recently)):
+        return None
     if _has_pending_imports(partner.tenant_id):
-        return False
+        return None
     if find_contract_conflict(contract, schedule.selection, schedule.column_values):
-        return False
+        return None
 
     day = due_at.astimezone(ZoneInfo(contract.time_zone)).date()
-    query = load_query(partner.tenant_id, contract.with_values(schedule.column_values), schedule.selection, day=day)
+    terms = contract.with_values(schedule.column_values)
     try:
         with transaction.atomic():
             execute("SELECT set_config('statement_timeout', %(limit)s, true)", {"limit": f"{MAX_QUERY_SECONDS}s"})
-            is_empty = _lacks_only_anniversaries(query, schedule)
+            query = load_query(partner.tenant_id, terms, schedule.selection, day=day)
+            outcome = _explain_if_empty(query, schedule, counts_anniversaries=counts_anniversaries)
             transaction.set_rollback(True)  # This restores the timeout for the rest of the caller's transaction.
     except (OperationalError, SelectionError) as error:
         logger.info("empty_day_unknown", extra={"schedule_id": str(schedule.id), "error_type": type(error).__name__})
-        return False
-    return is_empty
+        return None
+    return outcome
+
+
+def _explain_if_empty(query: ContactQuery, schedule: Schedule, *, counts_anniversaries: bool) -> RunOutcome | None:
+    if query.exists():
+        return None
+    if query.sent and replace(query, sent=None).exists():
+        return RunOutcome.ALL_SENT
+    if counts_anniversaries and _lacks_only_anniversaries(query, schedule):
+        return RunOutcome.NOBODY
+    return None
 
 
 def _has_pending_imports(tenant_id: UUID) -> bool:
@@ -66,9 +81,6 @@ def _has_pending_imports(tenant_id: UUID) -> bool:
 
 
 def _lacks_only_anniversaries(query: ContactQuery, schedule: Schedule) -> bool:
-    if query.exists():
-        return False
-
     # Each field is tried alone, so that wedding days cannot hide that the birthdays were wiped.
     conditions = walk([*query.contract.filters, *query.conditions])
     for field in {condition.field for condition in conditions if condition.operator in ANNIVERSARIES}:

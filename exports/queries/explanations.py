@@ -15,10 +15,11 @@ from exports.contracts.versions import prefetch_contracts, read_contract
 from exports.errors import SelectionError
 from exports.files.explainer import Explainer, Explanation
 from exports.files.list_conditions import load_lists
-from exports.files.selections import apply_selection
+from exports.files.narrowing import apply_selection
 from exports.files.source import ContactQuery
 from exports.models import Contact, CreationRequest, Destination, ExportJob
 from exports.queries.exports import NEWEST_FIRST
+from exports.states import derive_delivery_key
 
 MAX_RECENT_EXPORTS: Final = 20
 """How many of a partner's latest exports are searched for one with a selection of its own."""
@@ -96,7 +97,9 @@ class _Asker:
 
     def _compose_query(self, destination: Destination, request: CreationRequest | None) -> ContactQuery:
         query = ContactQuery(self._tenant_id, self._contracts[destination], self._fields, lists=self._lists)
-        return apply_selection(query, request.selection if request else None)
+        if request is None:
+            return query
+        return apply_selection(query, request.selection, derive_delivery_key(request.replaces_job_id or request.job_id))
 
 
 def _find_latest_selections(destinations: Sequence[Destination]) -> dict[Destination, CreationRequest]:

@@ -8,6 +8,7 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
 from pydantic import TypeAdapter
 
+from exports.actor_names import ActorKind
 from exports.choices import HoldCause
 from exports.contracts.contract import ContentTerms
 from exports.contracts.versions import read_contract
@@ -19,6 +20,8 @@ from exports.files.selections import get_conditions
 from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus, Selection
 from exports.queries.mailings import load_mailing
 from exports.sql import execute
+
+ALL_SENT: Final = "There is no file, because everyone was sent recently. The schedule's next run is not affected."
 
 MAX_EARLIER_FILES: Final = 30
 """How many of a partner's earlier files are searched for the last use of a condition."""
@@ -67,7 +70,12 @@ def find_unaccepted_findings(
 
     Args:
         earlier_import_ids: The imports that held exports when the attempt began.
+
+    Raises:
+        SelectionError: A schedule's export has nobody left to send. On hold, it would send itself days later.
     """
+    if counts.is_all_sent and not contract.send_empty and ActorKind.SCHEDULE.matches(job.created_by):
+        raise SelectionError(ALL_SENT)
     findings = list_findings(
         job.destination_id, job.tenant_id, contract, counts, selection, earlier_import_ids=earlier_import_ids
     )

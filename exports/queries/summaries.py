@@ -110,7 +110,9 @@ class SelectionSerializer(serializers.Serializer[Selection]):
     """The conditions or contact IDs that further restrict which contacts an export includes."""
 
     conditions = serializers.ListField(child=serializers.DictField())
+    not_sent_recently = serializers.DictField(allow_null=True)
     one_row_per = serializers.DictField(child=serializers.CharField(), allow_null=True)
+    limit = serializers.DictField(allow_null=True)
     is_stop_file = serializers.BooleanField(allow_null=True, help_text="Null if nobody has said.")
     listed_count = serializers.SerializerMethodField(help_text="Contacts in the ID list; null without a list.")
     unknown_count = serializers.IntegerField(help_text="Listed IDs that matched no contact.")

@@ -23,7 +23,9 @@ from exports.errors import (
     PartnerUnavailableError,
 )
 from exports.files.builder import build
-from exports.files.selections import get_conditions, get_rule
+from exports.files.narrowing import load_query
+from exports.files.sent_contacts import SentContacts
+from exports.files.source import ContactQuery
 from exports.files.spool import ExportFile
 from exports.models import Destination
 from exports.queries.findings import find_unaccepted_findings
@@ -43,6 +45,7 @@ _REBUILD_CAUSES: Final = {
     Authorization.CONTACT_DELETED: (NotPublishedReason.CONTACT_DELETED, "A contact was deleted"),
     Authorization.LIST_CHANGED: (NotPublishedReason.LIST_CHANGED, "A list was changed"),
     Authorization.CONTACT_CHANGED: (NotPublishedReason.CONTACT_CHANGED, "A contact was changed"),
+    Authorization.FILE_SENT: (NotPublishedReason.FILE_SENT, "Another file that it must not repeat was sent"),
 }
 
 
@@ -72,11 +75,12 @@ def prepare(attempt: Attempt) -> Prepared | None:
     try:
         if not transport.is_ready(attempt):
             return None
-        file = _build_file(attempt)
+        query = _load_narrowed_query(attempt)
+        file = _build_file(attempt, query)
         failpoint("build.after")  # Placed after the assignment, so that `finally` deletes the file.
         if not _hold_if_unsafe(attempt, file):
             transfer = transport.start(attempt, file)
-            is_authorized = transfer.prepare() and _authorize(attempt, file)
+            is_authorized = transfer.prepare() and _authorize(attempt, file, query.sent if query else None)
     except (
         BuildStoppedError,
         BuildInterruptedError,
@@ -111,7 +115,18 @@ def _end_unprepared(attempt: Attempt, error: Exception) -> None:
             attempt.release()
 
 
-def _build_file(attempt: Attempt) -> ExportFile:
+def _load_narrowed_query(attempt: Attempt) -> ContactQuery | None:
+    if attempt.selection is None:
+        return None
+    job = attempt.job
+    contract = attempt.contract.with_values(attempt.export.column_values)
+    day = attempt.file_time.date()
+    return attempt.read(
+        lambda: load_query(job.tenant_id, contract, attempt.selection, day=day, delivery_key=job.delivery_key)
+    )
+
+
+def _build_file(attempt: Attempt, query: ContactQuery | None) -> ExportFile:
     failpoint("build.before")
     attempt.progress_tracker.begin(Phase.BUILDING)
     with attempt.worker.threads.building(attempt.stop), metrics.phase_seconds.labels("build").time():
@@ -124,10 +139,7 @@ def _build_file(attempt: Attempt) -> ExportFile:
             contract_id=attempt.contract_id,
             name=attempt.final_name,
             day=attempt.file_time.date(),
-            conditions=get_conditions(attempt.selection) if attempt.selection else (),
-            numbers=attempt.selection.numbers if attempt.selection else None,
-            one_row_per=get_rule(attempt.selection) if attempt.selection else None,
-            is_stop_file=attempt.selection.is_stop_file if attempt.selection else None,
+            query=query,
             progress=attempt.progress_tracker.built,
         )
     attempt.progress_tracker.built(file.rows, file.bytes)
@@ -150,14 +162,14 @@ def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
     return True
 
 
-def _authorize(attempt: Attempt, file: ExportFile) -> bool:
+def _authorize(attempt: Attempt, file: ExportFile, left_out: SentContacts | None) -> bool:
     """Authorize the delivery in the database, and return True on success.
 
     If the attempt's lease has expired, renew it and try once more.
     """
-    result = _authorize_once(attempt, file)
+    result = _authorize_once(attempt, file, left_out)
     if result is Authorization.LEASE_LAPSED and attempt.lease.renew_now():
-        result = _authorize_once(attempt, file)
+        result = _authorize_once(attempt, file, left_out)
     match result:
         case Authorization.AUTHORIZED:
             logger.info("delivery_authorized", extra={"rows": file.rows, "bytes": file.bytes})
@@ -173,6 +185,7 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
             | Authorization.CONTACT_DELETED
             | Authorization.LIST_CHANGED
             | Authorization.CONTACT_CHANGED
+            | Authorization.FILE_SENT
         ):
             logger.info("file_outdated", extra={"result": result})
             reason, cause = _REBUILD_CAUSES[result]
@@ -186,7 +199,7 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
     return False
 
 
-def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
+def _authorize_once(attempt: Attempt, file: ExportFile, left_out: SentContacts | None) -> Authorization:
     """Record which contacts are in `file`, and try once to authorize the delivery.
 
     The contacts are stored as a bitmap, which may be split into pieces. All pieces except the last are
@@ -195,7 +208,9 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
     *earlier, last = split_bitmap(file.contacts)
     for piece in earlier:
         attempt.write_idempotent(partial(record_piece, attempt.id, piece))
-    return attempt.writes.authorize(file, attempt.final_name, last, lease_until=attempt.lease.current_until)
+    return attempt.writes.authorize(
+        file, attempt.final_name, last, lease_until=attempt.lease.current_until, left_out=left_out
+    )
 
 
 def _end_stopped(attempt: Attempt) -> None:

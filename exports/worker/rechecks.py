@@ -23,9 +23,9 @@ from exports.database.sessions import waiting_longer
 from exports.errors import SelectionError
 from exports.files import builder, deltas
 from exports.files.names import find_file_time
+from exports.files.narrowing import load_query
 from exports.files.review import count_file
 from exports.files.safety import Finding
-from exports.files.selections import load_query
 from exports.models import ExportJob, Hold, Selection
 from exports.models.base import ClockTimestamp
 from exports.models.for_policy import ExportForPolicy, find_for_policy
@@ -115,7 +115,8 @@ def _find_current_findings(export: ExportForPolicy) -> list[Finding] | None:
     job = export.job
     selection = Selection.objects.get(id=export.selection_id) if export.selection_id else None
     day = find_file_time(job, contract, export).date()
-    query = load_query(job.tenant_id, contract.with_values(export.column_values), selection, day=day)
+    terms = contract.with_values(export.column_values)
+    query = load_query(job.tenant_id, terms, selection, day=day, delivery_key=job.delivery_key)
     with transaction.atomic():
         for name, value in _SETTINGS.items():
             execute("SELECT set_config(%(name)s, %(value)s, true)", {"name": name, "value": value})

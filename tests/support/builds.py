@@ -4,12 +4,14 @@ import threading
 import time
 import uuid
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 import psycopg
 from django.db import connections
 
 from exports.files.builder import build
+from exports.files.source import ContactQuery
 from exports.files.spool import ExportFile
 from exports.models import Tenant
 from exports.support.stop_signal import StopReason, StopSignal
@@ -22,19 +24,19 @@ from tests.support.waiting import wait_until
 def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any) -> ExportFile:
     """Build an export file, using the worker's database role.
 
-    The keyword arguments `job_id`, `attempt_id`, `contract_id`, `name`, `progress`, `conditions` and
-    `numbers` are passed to `build()`. Any extra keyword arguments are passed to `make_contract()`.
+    The keyword arguments `job_id`, `attempt_id`, `contract_id`, `name` and `progress` are passed to `build()`.
+    `conditions`, `numbers` and `one_row_per` narrow its query. Any others are passed to `make_contract()`.
     """
-    build_arguments = {
-        name: changes.pop(name)
-        for name in ("job_id", "attempt_id", "contract_id", "name", "progress", "conditions", "numbers", "one_row_per")
-        if name in changes
-    }
-    ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4(), "tenant_id": tenant.id}
-    values: dict[str, Any] = (
-        ids | build_arguments | {"contract": make_contract(**changes), "stop": stop or StopSignal()}
-    )
-    return run_as("worker", build, **values)
+    arguments = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4(), "tenant_id": tenant.id}
+    arguments |= _take(changes, "job_id", "attempt_id", "contract_id", "name", "progress")
+    selection = _take(changes, "conditions", "numbers", "one_row_per")
+    contract = make_contract(**changes)
+    query = replace(ContactQuery.load(tenant.id, contract), **selection) if selection else None
+    return run_as("worker", build, contract=contract, stop=stop or StopSignal(), query=query, **arguments)
+
+
+def _take(values: dict[str, Any], *names: str) -> dict[str, Any]:
+    return {name: values.pop(name) for name in names if name in values}
 
 
 def read(file: ExportFile) -> bytes:

@@ -13,6 +13,7 @@ from exports.contacts.conditions import Conditions, OneRowPer
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract
 from exports.delivery.evidence import Evidence
+from exports.files.campaign_terms import NotSentRecently, RowLimit
 from exports.import_settings import ImportSettings
 from exports.stored_formats import Format
 
@@ -25,10 +26,11 @@ PINNED_DIGESTS: Final = {
     ("contract", 5): "bba87772673c804e",
     ("draft", 5): "bba87772673c804e",
     ("selection", 3): "0cfcb0707875d2db",
-    ("selection", 4): "ff29a285e43e567c",
+    ("selection", 4): "11d0263029685182",
     ("delivery evidence", 4): "99043fdab62baaac",
     ("delivery evidence", 5): "070a9e7c9c9f01ef",
     ("delivery evidence", 6): "505420ae5e85699f",
+    ("delivery evidence", 7): "5ae579daaf94837b",
     ("import", 3): "5d8b980ef24d99ef",
     ("import", 4): "a1a8ec6e6de92c1c",
     ("import", 5): "75d4ebae3e0b8de4",
@@ -39,7 +41,7 @@ CONTRACT_TYPES: Final = [Contract, *(get_terms_class(kind) for kind in Transport
 STORED_TYPES: Final[dict[str, list[Any]]] = {
     "contract": CONTRACT_TYPES,
     "draft": CONTRACT_TYPES,
-    "selection": [Conditions, OneRowPer, bool],
+    "selection": [Conditions, OneRowPer, bool, NotSentRecently, RowLimit],
     "delivery evidence": [Evidence],
     "import": [ImportSettings],
 }

@@ -20,7 +20,7 @@ EXPORT_NAMES = {
     CATALOGUE: "Catalogue",
     FORMER_PARTNER: "Postcards",
     NEW_PARTNER: "Insurance offer",
-    PRINT_SHOP: "Gala invite",
+    PRINT_SHOP: "Spring appeal",
     SILENT_PARTNER: "Winter issue",
     SLOW_PARTNER: "Annual report",
     WRONG_COLUMNS: "Members",

@@ -29,6 +29,8 @@ from exports.admin.base.access import may, require_permission, tenant_scope
 from exports.admin.exports.urls import export_url
 from exports.background.broker import EXPORTS_QUEUE
 from exports.errors import ExportError
+from exports.files.campaign_terms import NotSentRecently, RowLimit
+from exports.files.selections import build_selection
 from exports.models import Destination, ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, count_evidence, reconcile_outcome
@@ -64,8 +66,13 @@ def set_up_late_cancel(partner: Destination, actor: str) -> Situation:
 
 
 def set_up_download(partner: Destination, actor: str) -> Situation:
-    job = _run_until(Status.COMPLETED, partner, actor)
-    hint = "This print shop has no server. Click Download, as if to pass the file on through its upload form."
+    recently = NotSentRecently(partners=(partner.id,), days=1)
+    built = build_selection(partner.tenant_id, uuid4(), (), None, not_sent_recently=recently, limit=RowLimit(rows=25))
+    job = _run_until(Status.COMPLETED, partner, actor, selection=built.selection)
+    hint = (
+        "This print shop has no server. Click Download, as if to pass the file on through its upload form. "
+        "If you try this again, the appeal goes to other households."
+    )
     return Situation(job, hint)
 
 
@@ -218,8 +225,8 @@ def _start_with_crash(crash: Crash, partner: Destination, actor: str) -> ExportJ
     return _start(partner, actor, job_id=job_id)
 
 
-def _run_until(status: Status, partner: Destination, actor: str) -> ExportJob:
-    job = _start(partner, actor)
+def _run_until(status: Status, partner: Destination, actor: str, **options: Any) -> ExportJob:
+    job = _start(partner, actor, **options)
     in_status = ExportJob.objects.filter(id=job.id, status=status)
     _wait_until(in_status.exists, f"The export to {partner} did not reach the status {status}. Open it to see why.")
     job.refresh_from_db()

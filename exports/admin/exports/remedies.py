@@ -17,8 +17,8 @@ from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
 from exports.files.list_conditions import load_lists
+from exports.files.narrowing import apply_selection
 from exports.files.received import find_unwritable, writes_any_value
-from exports.files.selections import apply_selection
 from exports.files.source import ContactQuery
 from exports.models import ContactStore, Destination, ExportJob, IdentifierList, Schedule, Selection
 from exports.queries.history import History

@@ -73,7 +73,15 @@ def _is_tested(field: ContactField, conditions: Stored, one_row_per: Mapping[str
 
 def _find_selections(field: ContactField) -> list[Selection]:
     selections = Selection.objects.filter(tenant_id=field.tenant_id).defer("numbers")
-    return [selection for selection in selections if _is_tested(field, selection.conditions, selection.one_row_per)]
+    return [
+        selection
+        for selection in selections
+        if _is_tested(field, selection.conditions, selection.one_row_per) or _ranks_by(selection, field)
+    ]
+
+
+def _ranks_by(selection: Selection, field: ContactField) -> bool:
+    return selection.limit is not None and selection.limit["prefer"] == field.key
 
 
 def rename_field(field: ContactField, key: str) -> None:
@@ -240,6 +248,8 @@ def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
                 if key == field.key:
                     rule[name] = changes["field"]
             selection.rules["one_row_per"] = rule
+        if _ranks_by(selection, field) and "field" in changes:
+            selection.rules["limit"]["prefer"] = changes["field"]
         selection.save(update_fields=["rules"])
 
     drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id)

@@ -13,6 +13,7 @@ TITLES = {
     "imports": "Importing",
     "build": "Building a file",
     "layouts": "Order and layouts",
+    "campaigns": "Campaigns",
     "people": "Privacy requests and lists",
     "notices": "Notices to partners",
     "matching": "Matching",

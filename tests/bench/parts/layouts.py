@@ -77,7 +77,7 @@ def _measure(bench: Bench, name: str, terms: dict[str, Any], small: UUID, large:
     with bench.start_child() as worker:
 
         def get_seconds(function: Callable[..., None], *arguments: object) -> float:
-            return worker.submit(_get_cpu_seconds, function, *arguments).result()
+            return worker.submit(get_cpu_seconds, function, *arguments).result()
 
         get_seconds(_build, small, terms)  # warms up the caches
         small_peak = worker.submit(get_peak_memory).result()
@@ -92,7 +92,7 @@ def _measure(bench: Bench, name: str, terms: dict[str, Any], small: UUID, large:
     yield Figure(f"{name}: growth of peak memory", peak / small_peak, "times", at_most=MAX_MEMORY_GROWTH)
 
 
-def _get_cpu_seconds(function: Callable[..., None], *arguments: object) -> float:
+def get_cpu_seconds(function: Callable[..., None], *arguments: object) -> float:
     with role("worker"):
         ((pid,),) = execute("SELECT pg_backend_pid()")
         session = psutil.Process(pid)

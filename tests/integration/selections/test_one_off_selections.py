@@ -74,7 +74,9 @@ def test_unknown_contact_ids_are_listed_in_the_response(german_partner: GermanPa
     assert body["unknown_ids"] == ["of-another-tenant", "typo"]
     assert body["selection"] == {
         "conditions": [],
+        "not_sent_recently": None,
         "one_row_per": None,
+        "limit": None,
         "is_stop_file": None,
         "listed_count": 0,
         "unknown_count": 2,

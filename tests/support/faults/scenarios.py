@@ -335,6 +335,9 @@ POINTS_WITHOUT_SCENARIO = frozenset(
         "hold.end.after",
         "agreement.after",
         "bulk.item.after",
+        "authorize.listed",
     )
 )
-"""The failpoints that have no crash scenario. They are all in console actions or notifications."""
+"""The failpoints that have no crash scenario. They are in console actions, notifications, or a transaction that has
+written nothing yet.
+"""

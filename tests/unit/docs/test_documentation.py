@@ -10,13 +10,14 @@ from django.core.management import get_commands, load_command_class
 
 from config.env import VARIABLES
 from exports.access import GROUPS
-from exports.actions.partner_format import ScheduleTerms
+from exports.actions.partner_format import NamedRecently, ScheduleTerms
 from exports.choices import HoldCause, Operator
 from exports.contacts.conditions import Condition, OneRowPer
 from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlFile
 from exports.contracts.selection import Column
+from exports.files.campaign_terms import RowLimit
 from exports.models import ClientScope
 from exports.operations.prometheus import GAUGES
 from exports.states import TRANSITIONS, CancellationOutcome, FailureReason, Status
@@ -105,7 +106,18 @@ def test_state_diagram_matches_allowed_transitions() -> None:
 
 
 def test_partner_file_reference_lists_every_key() -> None:
-    parts = (Contract, SftpTerms, S3Terms, ControlFile, Column, Condition, OneRowPer, ScheduleTerms)
+    parts = (
+        Contract,
+        SftpTerms,
+        S3Terms,
+        ControlFile,
+        Column,
+        Condition,
+        OneRowPer,
+        ScheduleTerms,
+        NamedRecently,
+        RowLimit,
+    )
     keys = {key for part in parts for key in part.model_fields} - {"connection", "credential_id"}
 
     assert keys - set(find_inline_code(DOCS / "reference/partner-files.md")) == set()

@@ -1,0 +1,44 @@
+"""Finds the files that count for "not sent recently"."""
+
+from typing import Final
+
+from exports.errors import SelectionError
+from exports.files.new_opt_outs import has_new_opt_outs
+from exports.files.sent_contacts import FileSearch, SentContacts
+from exports.models import ExportJob
+from exports.sql import execute
+
+RECORDS_EXPIRED: Final = "It is no longer recorded whom one of the partners got in that period. Enter fewer days."
+
+_FILES: Final = """
+SELECT j.id, j.attempt_id, f.revision, is_unfetched,
+       CASE WHEN is_unfetched THEN exports_is_objected_to(j.tenant_id, j.attempt_id) END,
+       f.rows = 0 OR EXISTS (SELECT FROM exported_contacts WHERE attempt_id = j.attempt_id)
+FROM export_jobs j
+JOIN authorized_files f ON f.attempt_id = j.attempt_id
+LEFT JOIN stored_files stored ON stored.job_id = j.id,
+LATERAL (SELECT stored.job_id IS NOT NULL AND NOT EXISTS (SELECT FROM downloads WHERE file_id = j.id)
+                AS is_unfetched) download
+WHERE j.tenant_id = %(tenant_id)s AND j.destination_id = ANY (%(partners)s::uuid[])
+  AND j.delivery_authorized_at >= %(since)s
+  AND j.status IN ('Delivering', 'Completed', 'OutcomeUnknown')
+  AND j.delivery_key <> %(delivery_key)s
+  AND f.counts ->> 'added' IS NULL
+  AND NOT EXISTS (SELECT FROM recalls WHERE job_id = j.id AND state = 'Asked')
+  AND NOT (is_unfetched AND (stored.deleted_at IS NOT NULL OR stored.expires_at <= clock_timestamp()))
+ORDER BY j.delivery_authorized_at
+"""
+
+
+def find_sent_contacts(search: FileSearch) -> SentContacts:
+    """Raise SelectionError if the record of a file that counts has expired."""
+    revisions = {}
+    blocked_ids = []
+    for job_id, attempt_id, revision, is_unfetched, is_objected_to, is_recorded in execute(_FILES, search._asdict()):
+        if is_unfetched and (is_objected_to or has_new_opt_outs(ExportJob.objects.get(id=job_id))):
+            blocked_ids.append(job_id)
+        elif is_recorded:
+            revisions[attempt_id] = revision
+        else:  # Its own contract version kept records for fewer days than today's does.
+            raise SelectionError(RECORDS_EXPIRED)
+    return SentContacts(search, revisions, blocked_ids)

@@ -1,0 +1,76 @@
+"""What "New export" shows and asks for a selection with the campaign terms."""
+
+import re
+
+import pytest
+
+from exports.models import AuditEntry, ExportJob
+from tests.support.campaigns import Charity
+from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_with_all_roles, submit_form, text_of
+from tests.support.constants import ALIASES
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+MANY = "id,total\n" + "".join(f"S{n:03},{n}\n" for n in range(300))
+
+
+def submit(charity, user, **values):
+    return submit_form(user, f"{EXPORTS}start/?destination={charity.destination.id}", **EVERYONE | values)
+
+
+def test_preview_shows_the_sample_that_is_sent(partner, local_worker):
+    charity = Charity(partner, local_worker, MANY)
+    user = sign_in_with_all_roles(charity.tenant)
+
+    preview = submit(charity, user, max_rows=10)
+    user.post(preview.context["form_url"], fields_of(preview) | {"confirmed": "yes"})
+    job = ExportJob.objects.get()
+    user.post(f"{EXPORTS}{job.id}/send_now/")
+    local_worker.run(job)
+
+    assert re.findall(r"S\d{3}", text_of(preview)) == charity.receive(job)
+
+
+def test_user_who_may_not_view_contacts_gets_an_audited_and_rounded_total(partner, local_worker):
+    charity = Charity(partner, local_worker, MANY)
+    charity.send(limit={"rows": 77})
+    operator = charity.sign_in_as("Export operators")
+
+    terms = {"sent_to": charity.destination.id, "sent_days": 30, "max_rows": 500, "limit_by": "-total"}
+    page = text_of(submit(charity, operator, **terms))
+
+    assert "Send about 220 rows" in page
+    assert "223" not in page
+    assert AuditEntry.objects.filter(detail__endswith="by Total, recent files").exists()
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "asks"),
+    [
+        ({"max_rows": 2}, {"max_rows": 2}, True),
+        ({"max_rows": 2}, {"max_rows": 3}, False),
+        ({"sent_to": "other", "sent_days": 7}, {"sent_to": "other", "sent_days": 7, "name": "B"}, True),
+        ({"sent_to": "other", "sent_days": 7}, {"sent_to": "other", "sent_days": 8}, False),
+        ({"sent_to": "own", "sent_days": 7}, {"sent_to": "own", "sent_days": 7}, True),
+        ({"sent_to": "own", "sent_days": 7}, {"sent_to": "own", "sent_days": 7, "name": "B"}, False),
+    ],
+)
+def test_equal_terms_are_the_same_people_unless_they_exclude_each_other(charity, first, second, asks):
+    operator = charity.sign_in_as("Export operators")
+    ids = {"own": charity.destination.id, "other": charity.add_partner("Call centre").id}
+
+    for terms in (first, second):
+        values = {name: ids.get(value, value) for name, value in terms.items()}
+        response = submit(charity, operator, confirmed="yes", **{"name": "A"} | values)
+
+    assert response.status_code == (409 if asks else 302)
+
+
+def test_run_again_keeps_the_terms(charity):
+    job = charity.export(selection=charity.not_sent(days=7) | {"limit": {"rows": 2, "prefer": "total", "lowest": True}})
+    operator = charity.sign_in_as("Export operators")
+
+    shown = fields_of(operator.get(f"{EXPORTS}{job.id}/again/", follow=True))
+
+    terms = [shown[name] for name in ("sent_to", "sent_days", "max_rows", "limit_by")]
+    assert terms == [str(charity.destination.id), "7", "2", "-total"]
