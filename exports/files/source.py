@@ -74,11 +74,11 @@ SELECT id, external_id, winner, CASE WHEN winner <> id THEN {step} ELSE step END
 FROM (SELECT *, CASE WHEN step IS NULL AND merge_key IS NOT NULL THEN {winner} END AS winner
       FROM ({judged}) judged
       WINDOW household AS (PARTITION BY merge_key, step ORDER BY preference DESC NULLS LAST, id)) ranked""")
+# A sort is fastest if its first key decides most comparisons.
 _LIMITED: Final = sql.SQL("""
-SELECT id, external_id,
-       coalesce(step, CASE WHEN row_number() OVER (ORDER BY step IS NOT NULL, rank, id) > {rows} THEN {step} END)
-       AS step{columns}
-FROM ({judged}) judged""")
+SELECT id, external_id, coalesce(step, CASE WHEN row_number() OVER ranking > {rows} THEN {step} END) AS step{columns}
+FROM ({judged}) judged
+WINDOW ranking AS (ORDER BY CASE WHEN step IS NULL THEN rank END, step NULLS FIRST, id ROWS UNBOUNDED PRECEDING)""")
 _FIRST: Final = sql.SQL("first_value(id) OVER (household ROWS UNBOUNDED PRECEDING)")
 # An empty country agrees with the only other one at an address. If there are several, each has its own winner, and so
 # has the empty one. A window for each country would take a second sort.

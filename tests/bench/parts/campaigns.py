@@ -36,14 +36,8 @@ def run(bench: Bench) -> Iterator[Figure]:
     cases = [
         ("not sent recently", recently, "the plain file's", {}, MAX_RATIO),
         ("the same for households", recently | households, "the merged file's", households, MAX_RATIO),
-        ("half of the contacts, at random", {"limit": RowLimit(rows=count // 2)}, "a sorted file's", in_order, 1),
-        (
-            "half of them, by date",
-            {"limit": RowLimit(rows=count // 2, prefer="birthday")},
-            "a sorted file's",
-            in_order,
-            1,
-        ),
+        ("a tenth, by date", _limit(count // 10, "birthday"), "a sorted file's", in_order, 1),
+        ("half, at random", _limit(count // 2), "a sorted file's", in_order, 1),
     ]
     with bench.start_child() as worker:
 
@@ -54,6 +48,10 @@ def run(bench: Bench) -> Iterator[Figure]:
         for name, selection, unit, terms, limit in cases:
             costs = [(measure(selection, {}), measure({}, terms)) for _ in range(bench.rounds)]
             yield compare(name, f"times {unit} CPU time", costs, at_most=limit)
+
+
+def _limit(rows: int, prefer: str = "") -> dict[str, Any]:
+    return {"limit": RowLimit(rows=rows, prefer=prefer)}
 
 
 def _add_earlier_files(tenant: Tenant) -> UUID:
