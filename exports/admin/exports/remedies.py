@@ -94,7 +94,9 @@ def find_remedies(histories: Sequence[History]) -> dict[UUID, Remedy]:
             # Checking the values is slow, so it is done only where one can have been the cause.
             checks_values = _may_have_failed_on_a_value(job)
             day = find_anniversary_day(job, history.selection) if checks_values else None
-            fault = find_fault(job.destination, history.selection, day, checks_values=checks_values)
+            # The key decides whom a limit draws.
+            key = job.delivery_key if checks_values and history.selection and history.selection.limit else ""
+            fault = find_fault(job.destination, history.selection, day, key, checks_values=checks_values)
         if fault:
             schedule_id = schedules.get(history.selection.id) if history.selection else None
             remedies[job.id] = _describe_remedy(fault, job, schedule_id)
@@ -149,7 +151,13 @@ def _describe_remedy(fault: _Fault, job: ExportJob, schedule_id: UUID | None) ->
 
 
 def _find_fault(
-    tenants: _Tenants, partner: Destination, selection: Selection | None, day: date | None, *, checks_values: bool
+    tenants: _Tenants,
+    partner: Destination,
+    selection: Selection | None,
+    day: date | None,
+    delivery_key: str,
+    *,
+    checks_values: bool,
 ) -> _Fault | None:
     contract = read_contract(partner.active_contract_id)
     if contract is None:
@@ -164,7 +172,7 @@ def _find_fault(
 
     if selection:
         try:
-            query = apply_selection(query, selection)
+            query = apply_selection(query, selection, delivery_key)
             query.validate()
         except SelectionError:
             return _Fault.SELECTION
@@ -181,7 +189,7 @@ def _has_unwritable_contact(
     selection_id = selection.id if selection else None
     try:
         revision = tenants.revisions.get(partner.tenant_id)
-        key = f"unwritable:{partner.active_contract_id}:{selection_id}:{query.day}:{revision}"
+        key = f"unwritable:{partner.active_contract_id}:{selection_id}:{query.day}:{query.delivery_key}:{revision}"
         count = shared_cache.get_or_set(key, lambda: len(find_unwritable(query, 1)), VALUES_CACHE_SECONDS)
     except OperationalError:  # Nothing is known to be wrong.
         return False
