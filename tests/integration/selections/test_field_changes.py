@@ -60,20 +60,32 @@ def test_possible_match_stays_out_after_the_email_field_has_changed(
 
 @pytest.mark.soak_except("conversion")
 @pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
-def test_phone_field_cannot_change_while_a_suppression_depends_on_it(
+def test_possible_match_stays_out_after_the_phone_field_has_changed(
     german_partner: GermanPartner, manager: RoleClient, page: str
 ) -> None:
     suppress(german_partner.tenant, phone="+49 89 7654321")
     save_contacts(german_partner.tenant.id, {"eve": {"country": "DE"}})
-    save_contacts(german_partner.tenant.id, {"eve": {"phone": "0897654321"}})  # only a possible match
+    save_contacts(german_partner.tenant.id, {"eve": {"phone": "0897654321"}})
     url = get_field_url(german_partner, "phone", page)
 
-    refused = confirm_change(manager, submit_form(manager, url, type="text").url)
+    assert confirm_change(manager, submit_form(manager, url, type="text").url).status == ImportStatus.COMPLETED
+
+    assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
+
+
+def test_field_cannot_be_deleted_while_a_suppression_depends_on_it(
+    german_partner: GermanPartner, manager: RoleClient
+) -> None:
+    suppress(german_partner.tenant, phone="+49 89 7654321")
+    save_contacts(german_partner.tenant.id, {"eve": {"country": "DE", "notes": "+49 89 7654321"}})
+    url = get_field_url(german_partner, "notes", "delete/")
+
+    refused = confirm_change(manager, submit_form(manager, url).url)
 
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
     assert "suppressed only through a value in this field" in refused.detail
     suppress(german_partner.tenant, external_id="eve")
-    assert confirm_change(manager, submit_form(manager, url, type="text").url).status == ImportStatus.COMPLETED
+    assert confirm_change(manager, submit_form(manager, url).url).status == ImportStatus.COMPLETED
 
 
 def test_role_moves_to_another_field_and_then_identifies_people(

@@ -32,10 +32,11 @@ flat-2,Sam Lee,Parkweg,9,Whg. 2,01234,Oberau,DE,
 no-number-1,Jo Roe,Waldweg,,,01234,Oberau,DE,
 no-number-2,Al Roe,Waldweg,,,01234,Oberau,DE,
 """
+LEAVE_UNMARKED = "--answer=opt_out:Postal consent revoked=none"
 
 
-def load(shop: GermanPartner, content: str) -> set[str]:
-    import_text(shop.tenant, content, "--full", "--add-fields", "--confirm")
+def load(shop: GermanPartner, content: str, *options: str) -> set[str]:
+    import_text(shop.tenant, content, "--full", "--add-fields", "--confirm", *options)
     return {line.partition(",")[0] for line in content.splitlines()[1:]}
 
 
@@ -114,26 +115,35 @@ def test_postal_preset_has_every_part_of_the_name_and_address(german_partner: Ge
     assert list_fields() - before == {"name", "hausnummer", "adresszusatz"}
 
 
-@pytest.mark.parametrize(("header", "letters"), [("Opt Out", {"b", "c"}), ("Email opt-out", {"a", "b", "c"})])
+@pytest.mark.parametrize(
+    ("header", "letters", "advice"),
+    [
+        ("Opt Out", {"b", "c"}, "Check that it leaves out"),
+        ("Email opt-out", {"a", "b", "c"}, "does not leave out the opt-outs in “Email opt-out”"),
+        ("Member", {"a", "b", "c"}, "found no field"),
+    ],
+)
 def test_suggested_mailing_heeds_an_opt_out_or_says_that_it_found_none(
-    german_partner: GermanPartner, header: str, letters: set[str]
+    german_partner: GermanPartner, header: str, letters: set[str], advice: str
 ) -> None:
     rows = "a,Adler,Weg 1,01234,yes\nb,Berg,Weg 2,01234,no\nc,Cole,Weg 3,01234,\n"
     load(german_partner, f"id,family_name,street,postal_code,{header}\n{rows}")
     fields = get_fields(german_partner.tenant.id)
 
-    contract = make_contract(columns=["external_id"], filters=suggest_mailing(fields)["filters"])
+    suggested = suggest_mailing(fields)
+    contract = make_contract(columns=["external_id"], filters=suggested["filters"], purposes=suggested["purposes"])
 
     review = review_file(ContactQuery.load(german_partner.tenant.id, contract), uuid4())
     assert {external_id for (external_id,) in review.rows} == letters
-    assert ("found no field" in describe_suggestion(fields)) == ("a" in letters)
+    assert advice in describe_suggestion(fields)
 
 
 def test_suggested_mailing_follows_the_marks_and_names_the_marked_fields_that_it_ignores(
     german_partner: GermanPartner,
 ) -> None:
     rows = "a,Adler,Weg 1,01234,yes,yes\nb,Berg,Weg 2,01234,no,no\n"
-    load(german_partner, f"id,family_name,street,postal_code,Postal consent revoked,Email consent\n{rows}")
+    header = "id,family_name,street,postal_code,Postal consent revoked,Email consent"
+    load(german_partner, f"{header}\n{rows}", LEAVE_UNMARKED)
     fields = get_fields(german_partner.tenant.id)
     for key, value in (("postal_consent_revoked", OptOutValue.YES), ("email_consent", OptOutValue.NO)):
         mark_opt_out(fields[key], value, suggest_purposes(fields[key].label))
@@ -151,9 +161,8 @@ def test_suggested_mailing_follows_the_marks_and_names_the_marked_fields_that_it
 def test_suggested_mailing_names_a_consent_field_that_it_cannot_read(
     german_partner: GermanPartner, header: str, letters: set[str]
 ) -> None:
-    load(
-        german_partner, f"id,family_name,street,postal_code,{header}\na,Adler,Weg 1,01234,yes\nb,Berg,Weg 2,01234,no\n"
-    )
+    rows = "a,Adler,Weg 1,01234,yes\nb,Berg,Weg 2,01234,no\n"
+    load(german_partner, f"id,family_name,street,postal_code,{header}\n{rows}", LEAVE_UNMARKED)
     fields = get_fields(german_partner.tenant.id)
 
     contract = make_contract(columns=["external_id"], filters=suggest_mailing(fields)["filters"])
