@@ -310,7 +310,9 @@ class ContactImport(models.Model):
     @property
     def can_be_mapped(self) -> bool:
         has_file = self.size is not None  # unlike a field change, or the recipients of an export
-        return self.status in PAUSED_STATUSES and has_file and not self.question
+        # Only a question about one column leaves no doubt about the header, and a mapping can settle it.
+        is_readable = self.question is None or bool(self.question.column and self.sample)
+        return self.status in PAUSED_STATUSES and has_file and is_readable
 
     @property
     def can_choose_feed(self) -> bool:

@@ -70,7 +70,8 @@ class ImportSteps:
             case ImportStatus.QUEUED | ImportStatus.RUNNING:
                 yield _cancel()
             case ImportStatus.WAITING if self.record.question:
-                yield _cancel()  # The answer has a form of its own.
+                yield from self._offer_mapping("Change mapping")  # The answer has a form of its own.
+                yield _cancel()
             case ImportStatus.WAITING if self.record.risks:
                 yield _submit("Import anyway", "confirm")
                 yield from self._offer_mapping("Change mapping")

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext
+from dataclasses import replace
 from typing import IO
 
 from exports.choices import FieldType
@@ -56,6 +57,8 @@ class ContactImporter(Importer):
         if missing and missing.kind is RiskKind.MISSING_COLUMNS and record.names_only_choices:
             raise ContactDataError(str(missing))
         if questions:
+            if missing:  # The new column may be the missing one under another name.
+                questions[0] = replace(questions[0], note=f"{questions[0].note} {missing}")
             raise QuestionError(*questions)
 
         report = Report(settings)

@@ -683,6 +683,7 @@ def test_advice_on_a_renamed_consent_column_lets_its_opt_outs_arrive(make_office
         assert f"{job.destination.name}’s contract depends on the field “Consent”." in text  # noqa: RUF001
         assert "map the new column to that field" in text
         assert "to ignore them" not in text
+    assert "Change mapping" in text_of(user.get(review))
 
     preview_and_confirm(user, review, column_1="consent")
 
