@@ -486,12 +486,7 @@ class Driver:
             created = run_as("api", create_export, self.destinations[index], USER, **body)
             assert isinstance(created, Created), created
             return created.job.id
-        selection = {
-            "conditions": _describe_groups(mailing.groups),
-            "external_ids": mailing.ids and sorted(mailing.ids),
-            "one_row_per": _describe_rule(mailing.one_row_per),
-        }
-        body["selection"] = {name: value for name, value in selection.items() if value}
+        body["selection"] = describe_selection(mailing)
         body["destination_id"] = self.destinations[index].id
         return UUID(self.call("post", "exports/", body)["id"])
 
@@ -639,6 +634,15 @@ def _apply_layout(described: dict[str, Any], terms: Terms) -> dict[str, Any]:
         changes = {"header": False, "columns": [each | {"width": width, "max_length": None} for each, width in columns]}
     kept = {name: value for name, value in described.items() if name not in dropped}
     return kept | changes | {"layout": terms.layout}
+
+
+def describe_selection(mailing: Mailing) -> dict[str, Any]:
+    selection = {
+        "conditions": _describe_groups(mailing.groups),
+        "external_ids": mailing.ids and sorted(mailing.ids),
+        "one_row_per": _describe_rule(mailing.one_row_per),
+    }
+    return {name: value for name, value in selection.items() if value}
 
 
 def _describe_groups(groups: Iterable[Group]) -> list[dict[str, Any]]:

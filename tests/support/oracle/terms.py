@@ -517,20 +517,28 @@ def _meeting(group: Group, records: list[Record], lists: Lists) -> list[Record]:
     return [each for each in records if any(condition.holds(each, lists) for condition in group)]
 
 
-def _wins(record: Record, records: list[Record], everyone: list[Record], key: str, prefer: str) -> bool:
-    """Return whether a record is the one that represents all those with its address or value."""
+def get_shared_value(record: Record, key: str) -> object:
+    """Return the address, household or value that two rows must not share. It is false if the record has none."""
+    if key == "household":
+        return record.postal and record.name and (record.postal, record.name.as_read.family)
+    return record.postal if key == "postal" else record.get(key).meaning
 
-    def get_value(each: Record) -> object:
-        if key == "household":
-            return each.postal and each.name and (each.postal, each.name.as_read.family)
-        return each.postal if key == "postal" else each.get(key).meaning
 
+def find_group(record: Record, everyone: Iterable[Record], key: str) -> object:
+    """Return the value that a record shares with its group, or None if it has none or only a placeholder."""
+    value = get_shared_value(record, key)
     families = {
-        each.name.as_read.family if each.name else each for each in everyone if get_value(each) == get_value(record)
+        each.name.as_read.family if each.name else each for each in everyone if get_shared_value(each, key) == value
     }
     is_placeholder = key not in ("postal", "household") and len(families) >= CROWD
-    if is_placeholder or not get_value(record):
+    return None if is_placeholder or not value else value
+
+
+def _wins(record: Record, records: list[Record], everyone: list[Record], key: str, prefer: str) -> bool:
+    """Return whether a record is the one that represents all those with its address or value."""
+    group = find_group(record, everyone, key)
+    if group is None:
         return True
-    rivals = [each for each in records if get_value(each) == get_value(record)]
+    rivals = [each for each in records if get_shared_value(each, key) == group]
     rated = [each for each in rivals if prefer and each.get(prefer).meaning is not None]
     return record is max(rated, key=lambda each: each.get(prefer).meaning, default=rivals[0])
