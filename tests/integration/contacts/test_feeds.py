@@ -185,6 +185,12 @@ def test_confirmation_starts_the_feed_that_its_preview_showed(
     assert list_kinds(run_command(shop, content)) == []
 
 
+def test_confirmation_keeps_the_feed_that_its_preview_showed(shop: LetterShop, colleague: RoleClient) -> None:
+    night = run_command(shop, write_crm_file(header=f"{HEADER},Surname", more=",Adler"))
+
+    assert confirm(colleague, night).feed == get_crm()
+
+
 def test_files_that_waited_for_the_same_new_feed_share_it(shop: LetterShop, colleague: RoleClient) -> None:
     nights = [run_command(shop, lines("id,Do not mail", f"{number},Yes")) for number in (5, 6)]
 
