@@ -238,7 +238,8 @@ def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: 
         assert response.status_code == 302, text_of(response)
 
     html = html.replace("merge_by", "one_row_per")
-    assert [name for name in contract.shown_terms if f'name="{name}' not in html] == ["credential_id"]
+    # Only conditions that select opt-outs have the question about a stop file.
+    assert [name for name in contract.shown_terms if f'name="{name}' not in html] == ["credential_id", "is_stop_file"]
     assert ContractDraft.objects.get().changes == {"keep_days": 70}
     version = submit(ann, destination)
     assert Contract.model_validate(version.terms) == contract.model_copy(update={"keep_days": 70})
