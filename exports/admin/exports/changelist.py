@@ -162,7 +162,8 @@ def _write_csv(exports: QuerySet[ExportJob]) -> Iterator[str]:
     file_rows = Subquery(AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows"))
     name = Subquery(CreationRequest.objects.filter(job_id=OuterRef("id")).values("name"))
     rows = exports.annotate(file_rows=file_rows, export_name=name).values_list(*CSV_COLUMNS.values())
-    for row in rows.iterator():
+    # No cursor stays open: another thread may produce the next block, and close this one's connection meanwhile.
+    for row in rows:
         line = io.StringIO()
         csv.writer(line).writerow(map(_format_cell, row))
         yield line.getvalue()

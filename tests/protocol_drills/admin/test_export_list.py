@@ -4,13 +4,14 @@ import csv
 import re
 
 import pytest
+from django.db import connections
 
 from exports.models import Destination, ExportJob, Tenant
 from tests.support import transitions
 from tests.support.console.pages import EXPORTS, fields_of, get_choices, list_export_ids, text_of
 from tests.support.constants import ALIASES, SHA256
-from tests.support.factories import DestinationFactory, ExportFactory
-from tests.support.roles import RoleClient
+from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory
+from tests.support.roles import RoleClient, role
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -100,6 +101,18 @@ def test_csv_download_is_refused_if_it_exceeds_the_row_limit(
 
     assert row.items() >= {"id": str(job.id), "partner": "'=1+1", "rows": "1", "sha256": SHA256.hex()}.items()
     assert "Choose a shorter date range." in text_of(viewer.get(f"{EXPORTS}download/", follow=True))
+
+
+def test_csv_download_survives_a_change_of_connection(viewer: RoleClient, tenant: Tenant) -> None:
+    """The web server produces each block of a long response in whichever thread is free."""
+    ExportBatchFactory.create(destination=DestinationFactory.create(tenant=tenant), count=2_001)
+    lines = viewer.get(f"{EXPORTS}download/").streaming_content
+
+    with role("api"):
+        _header, _first_row = next(lines), next(lines)
+        connections["api"].close()
+
+        assert len(list(lines)) == 2_000
 
 
 def test_export_list_shows_the_status_of_each_export(viewer: RoleClient, destination: Destination) -> None:
