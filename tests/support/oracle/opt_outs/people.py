@@ -5,6 +5,7 @@ A history is drawn without the application, so its seed gives every release the 
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import product
 from random import Random
 
@@ -170,7 +171,7 @@ class World:
                 self._on_register.append(person)
 
     def _opt_in(self) -> None:
-        """Let someone tell one system, which need not be one that has the opt-out."""
+        """Let someone tell one system. That is often one that has the opt-out, but people forget whom they told."""
         person = self._pick_active(lambda person: person.refuses)
         if person is None:
             return
@@ -178,9 +179,10 @@ class World:
         person.refuses.remove(key)
         person.has_opted_in = True
 
-        ways = [lambda: person.in_crm.discard(key), lambda: self._write_to_officer(person, key)]
+        tell_crm = partial(person.in_crm.discard, key)
+        ways = [tell_crm, lambda: self._write_to_officer(person, key)]
         if key in person.in_crm:
-            ways += [ways[0]] * 2
+            ways += [tell_crm] * 2
         if key != CALL:
             ways.append(lambda: self._submit_form(person, {key: OPT_IN[key]}))
         if key == MAIL and person in self._at_bureau:
@@ -266,9 +268,14 @@ class World:
 
     # The files
 
+    @property
+    def _is_first_night(self) -> bool:
+        """The first file is a sound one from the CRM, from which the application learns the mapping."""
+        return not self.steps
+
     def _pass_night(self) -> None:
         senders = [self._send_crm_file, self._send_bureau_file, self._publish_register]
-        if self.steps:
+        if not self._is_first_night:
             self._rng.shuffle(senders)
         for send in senders:
             send()
@@ -278,8 +285,7 @@ class World:
         rng = self._rng
         members = [self._objector, *(person for person in self.people if person.is_member)]
         rows = {person: self._make_crm_row(person) for person in members}
-        is_faulty = bool(self.steps) and rng.random() < 0.4
-        if is_faulty:
+        if not self._is_first_night and rng.random() < 0.4:
             # Damage matters most to those who have refused, whether or not the CRM knows it.
             refusers = [person for person in members[1:] if person.refuses - {CONSENT}]
             for person in [rng.choice(members[1:]), *rng.sample(refusers, min(2, len(refusers)))]:
@@ -292,8 +298,7 @@ class World:
             list(rows.values()),
             is_full=self._is_full,
             is_json_lines=self._is_json_lines,
-            letter_case=rng.choice(("upper", "lower")) if self.steps and rng.random() < 0.15 else "",
-            is_faulty=is_faulty,
+            letter_case=rng.choice(("upper", "lower")) if not self._is_first_night and rng.random() < 0.15 else "",
         )
         self.steps.append(file)
         for person in self.people:
@@ -330,8 +335,7 @@ class World:
         if not news:
             return
         rows = [Row(person.id, "", {MAIL: text}) for person, text in news.items()]
-        is_faulty = any(person in self._bureau_errors for person in news)
-        self.steps.append(File(Source.BUREAU, self._bureau_entrance, {MAIL: "Do not mail"}, rows, is_faulty=is_faulty))
+        self.steps.append(File(Source.BUREAU, self._bureau_entrance, {MAIL: "Do not mail"}, rows))
         for person in news:
             del self._bureau_news[person]
 

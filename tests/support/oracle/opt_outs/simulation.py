@@ -76,7 +76,7 @@ class Judge:
     def _import(self, file: File) -> None:
         imported = self._office.import_file(file)
         kept = self._rules.import_file(file)
-        self._counts.update(count_waits(file, imported.waits))
+        self._counts.update(count_waits(imported.waits))
         self._counts["kept opt-outs"] += len(kept)
 
         reasons = set().union(*imported.waits) - ABOUT_NUMBERS
@@ -117,9 +117,9 @@ class Judge:
         return ", ".join(f"{contact_id} is {self._rules.contacts[contact_id]}" for contact_id in sorted(contact_ids))
 
 
-def count_waits(file: File, waits: list[set[str]]) -> Counter[str]:
-    """Count a file's waits. One is needless if the file is sound, and its user can only confirm it."""
-    needless = [reasons for reasons in waits if QUESTION not in reasons and not file.is_faulty]
+def count_waits(waits: list[set[str]]) -> Counter[str]:
+    """Count a file's waits. One that only doubts the feed or the mapping is needless, because both are always right."""
+    needless = [reasons for reasons in waits if reasons.isdisjoint({QUESTION, *ABOUT_NUMBERS})]
     return Counter({"waits": len(waits), "needless waits": len(needless)})
 
 

@@ -57,7 +57,6 @@ class File:
     Attributes:
         labels: The headers of the columns after those of the ID and the name, by field.
         letter_case: The name of the method of `str` that spells the header.
-        is_faulty: Whether it has damaged rows or false reports, so that a user would want to look at it.
     """
 
     source: Source
@@ -67,7 +66,6 @@ class File:
     is_full: bool = False
     is_json_lines: bool = False
     letter_case: str = ""
-    is_faulty: bool = False
 
 
 @dataclass(frozen=True)
