@@ -1,9 +1,10 @@
 """Adds what campaigns need to the oracle's driver: both terms, recalls, passing days and simultaneous exports."""
 
+from collections.abc import Collection
 from concurrent.futures import Future, wait
 from datetime import timedelta
 from random import Random
-from typing import Any
+from typing import Any, override
 from unittest.mock import patch
 from uuid import UUID, uuid4
 
@@ -19,6 +20,7 @@ from exports.sql import execute
 from exports.support import failpoints
 from tests.support import transitions
 from tests.support.oracle.campaigns.rules import Campaign, Recall
+from tests.support.oracle.crm import Record
 from tests.support.oracle.driver import USER, Driver, Hooks, Outcome, Result, Servers, describe_selection
 from tests.support.oracle.terms import Mailing
 from tests.support.queries import get_export
@@ -34,6 +36,11 @@ class CampaignDriver(Driver):
         execute("SELECT setval(pg_get_serial_sequence('contacts', 'id'), 1)")
         super().__init__(servers, is_customized=rng.random() < 0.5)
         self.rng = rng
+
+    @override
+    def save(self, records: list[Record], deleted: Collection[str], *, over_rest: bool) -> None:
+        """Use PUT, because a partial update would leave an ID's new holder with the old second address."""
+        super().save(records, deleted, over_rest=True)
 
     def create_campaign(self, campaign: Campaign) -> UUID:
         selection = describe_selection(campaign.mailing)
