@@ -87,7 +87,7 @@ def test_back_after_a_start_names_the_export_and_offers_a_new_form(
     )
     owner.check_accessibility("used-form")
     page.get_by_role("link", name="Start another export").click()
-    page.get_by_label("Partner").wait_for()
+    page.get_by_label("Partner", exact=True).wait_for()
 
 
 def test_back_without_javascript_gives_a_form_that_sends_nobody(

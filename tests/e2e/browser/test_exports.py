@@ -251,7 +251,7 @@ def test_filtering_and_canceling_work_without_javascript(
     job = ExportFactory.create(destination=destination)
     page = olga.open(LIST)
     page.get_by_role("link", name="In progress").click()
-    page.get_by_label("Partner").select_option(destination.name)
+    page.get_by_label("Partner", exact=True).select_option(destination.name)
     page.get_by_role("button", name="Filter").click()
     page.wait_for_load_state()  # The style sheet hides the button.
     assert page.get_by_role("button", name="Cancel").count() == 0
@@ -297,7 +297,7 @@ def test_user_can_start_an_export_and_run_it_again(
     cancel(job)
     olga.open(get_url(job)).get_by_role("link", name="Run again").click()
 
-    expect(page.get_by_label("Partner")).to_have_value(str(destination.id))
+    expect(page.get_by_label("Partner", exact=True)).to_have_value(str(destination.id))
     expect(page.get_by_label("Value")).to_have_value("Berlin")
 
 
@@ -312,7 +312,7 @@ def test_new_schedule_shows_next_runs(
     page.get_by_role("link", name="Add a schedule").click()
     page.wait_for_load_state()
     with page.expect_navigation() if has_scripts else nullcontext():  # A script reloads the form for the partner.
-        page.get_by_label("Partner").select_option(str(destination.id))
+        page.get_by_label("Partner", exact=True).select_option(str(destination.id))
     page.get_by_label("Days").select_option("Monday to Friday")
     page.get_by_label("Time", exact=True).fill("06:30")
     page.get_by_label("Time zone").select_option("Europe/Berlin")

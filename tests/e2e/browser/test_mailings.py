@@ -239,7 +239,7 @@ def send_deltas(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, d
     def open_review() -> None:
         navigate(page, "Exports", "New export")
         with page.expect_navigation():
-            page.get_by_label("Partner").select_option(label="Adline")
+            page.get_by_label("Partner", exact=True).select_option(label="Adline")
 
     with actions.counting("the delta's contract and schedule"):
         add_partner(page, partner, "Adline", ["ID", "Family name"], send_only_changes)
