@@ -7,6 +7,8 @@ a "no" from a feed that once said "yes" is. So each write of an opt-out in a mar
 2. A single write that names the field changes it too.
 3. A write that ends the opt-out clears all its reports. So does an ID that passes to someone else.
 4. A deleted contact returns with its reported opt-outs.
+5. An invalid value, such as "please stop", may be a refusal or rubbish. So it is a report, but its reporter's files
+   change the value only while nobody else has one.
 
 An opt-out without reports ends with any write.
 """
@@ -28,6 +30,7 @@ from exports.contacts.reports import (
     clear_row_hashes,
     find_reports,
     read_contacts,
+    read_invalid,
     save_contacts_of,
     unite_contacts,
 )
@@ -40,7 +43,12 @@ _OPT_IN_TEXTS: Final[dict[str, str]] = {OptOutValue.YES: "no", OptOutValue.NO: "
 
 
 class _FieldReports:
-    """The reports in one marked field, as one reporter changes them."""
+    """The reports in one marked field, as one reporter changes them.
+
+    Attributes:
+        own: The contacts for which the reporter has written a valid opt-out.
+        own_invalid: Those for which it has written an invalid value.
+    """
 
     def __init__(self, field: ContactField, reports: Sequence[OptOutReport], reporter: Reporter) -> None:
         self.field = field
@@ -51,14 +59,16 @@ class _FieldReports:
                 self._own_report = report
             else:
                 self._other_reports.append(report)
-        self.own = read_contacts(self._own_report)
+        self.own_invalid = read_invalid(self._own_report)
+        self.own = read_contacts(self._own_report) - self.own_invalid
         self.others = unite_contacts(self._other_reports)
 
     def has(self, number: int) -> bool:
-        return number in self.own or number in self.others
+        return number in self.own or number in self.own_invalid or number in self.others
 
     def clear(self, number: int) -> None:
         self.own.discard(number)
+        self.own_invalid.discard(number)
         self.others.discard(number)
 
     def record(self, number: int, saved: Saved) -> None:
@@ -73,16 +83,12 @@ class _FieldReports:
             if after == OptOutValue.NO and (before == OptOutValue.YES or self.has(number)):
                 self.own.add(number)
         elif after == OptOutValue.YES:
-            if saved.before.originals[index] and not before:  # Whoever wrote an invalid value has not reported this.
-                self.clear(number)
             self.own.add(number)
-        elif not self.has(number):
-            # A text such as "please stop" is a refusal too. It joins no report, or rubbish could earn a feed the right
-            # to end everyone's opt-outs.
-            self.own.add(number)
+        else:
+            self.own_invalid.add(number)
 
     def save(self) -> None:
-        save_contacts_of(self._own_report, self.own)
+        save_contacts_of(self._own_report, self.own | self.own_invalid, self.own_invalid - self.own)
         for report in self._other_reports:
             save_contacts_of(report, read_contacts(report) & self.others)
 
@@ -113,7 +119,7 @@ class OptOutGuard:
         for field in marked:
             reports = _FieldReports(field, [report for report in stored if report.field_id == field.id], reporter)
             self._reports[field.key] = reports
-            self._reported |= reports.own | reports.others
+            self._reported |= reports.own | reports.own_invalid | reports.others
         self._overruled: dict[str, _Overruled] = {}
         self._for_new_holders: list[Change] = []
         self.kept = BitMap64()
@@ -142,7 +148,8 @@ class OptOutGuard:
             return False
         if text is None:
             return not contact.is_live
-        return self._is_file and contact.number not in reports.own and not is_opt_out(reports.field, text)
+        must_yield = contact.number in reports.others and contact.number not in reports.own
+        return self._is_file and must_yield and not is_opt_out(reports.field, text)
 
     def record(self, changes: Sequence[Change], results: Sequence[Saved]) -> None:
         """Note the reports that some written changes make or end."""
@@ -190,8 +197,9 @@ class OptOutGuard:
     def forget_all_but(self, numbers: BitMap64) -> None:
         """Forget the reporter's reports about all other contacts."""
         for reports in self._reports.values():
-            clear_row_hashes(reports.own - numbers)
+            clear_row_hashes((reports.own | reports.own_invalid) - numbers)
             reports.own &= numbers
+            reports.own_invalid &= numbers
 
     def finish(self, writer: ContactWriter) -> None:
         if self._for_new_holders:

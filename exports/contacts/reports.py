@@ -26,9 +26,15 @@ class Reporter(NamedTuple):
 
 
 def read_contacts(report: OptOutReport) -> BitMap64:
-    if not report.contacts:  # It has not been saved yet.
-        return BitMap64()
-    return BitMap64.deserialize(bytes(report.contacts))
+    return _deserialize(report.contacts)
+
+
+def read_invalid(report: OptOutReport) -> BitMap64:
+    return _deserialize(report.invalid_contacts)
+
+
+def _deserialize(data: bytes | memoryview) -> BitMap64:
+    return BitMap64.deserialize(bytes(data)) if data else BitMap64()  # An unsaved report has no data.
 
 
 def unite_contacts(reports: Iterable[OptOutReport]) -> BitMap64:
@@ -38,15 +44,19 @@ def unite_contacts(reports: Iterable[OptOutReport]) -> BitMap64:
     return numbers
 
 
-def save_contacts_of(report: OptOutReport, numbers: BitMap64) -> None:
-    if numbers == read_contacts(report):
+def save_contacts_of(report: OptOutReport, numbers: BitMap64, invalid: BitMap64 | None = None) -> None:
+    """Store a report's contacts. Unless `invalid` is given, those that remain keep their kind."""
+    if invalid is None:
+        invalid = read_invalid(report) & numbers
+    if numbers == read_contacts(report) and invalid == read_invalid(report):
         return
     if not numbers:
         report.delete()
         return
     numbers.run_optimize()
     report.contacts = numbers.serialize()
-    report.save(update_fields=["contacts"] if report.pk else None)
+    report.invalid_contacts = invalid.serialize()
+    report.save(update_fields=["contacts", "invalid_contacts"] if report.pk else None)
 
 
 def find_reports(tenant_id: UUID) -> QuerySet[OptOutReport]:

@@ -199,7 +199,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "database_syncs": EDIT,
         "sync_files": insert(ALL) | update("state digest is_listed is_too_old data_time time_source") | {"DELETE": ALL},
         "feeds": EDIT,
-        "opt_out_reports": insert(ALL) | update("contacts") | {"DELETE": ALL},
+        "opt_out_reports": insert(ALL) | update("contacts invalid_contacts") | {"DELETE": ALL},
         "contact_writes": insert(ALL) | {"DELETE": ALL},
         "contact_stores": insert("tenant_id ciphertext revision hashed_revision imported_at logged_since")
         | update("revision hashed_revision imported_at logged_since"),

@@ -89,6 +89,7 @@ class Migration(migrations.Migration):
                 ("id", models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name="ID")),
                 ("client", models.TextField(default="")),
                 ("contacts", models.BinaryField()),
+                ("invalid_contacts", models.BinaryField()),
                 (
                     "feed",
                     models.ForeignKey(

@@ -73,6 +73,8 @@ class OptOutReport(models.Model):
     """The client's actor, if the reporter is no feed."""
     contacts = models.BinaryField()
     """Contact numbers, as a serialized 64-bit Roaring bitmap."""
+    invalid_contacts = models.BinaryField()
+    """Those of them for which the reporter has only written an invalid value, in the same format."""
 
     class Meta:
         db_table = "opt_out_reports"

@@ -7,6 +7,7 @@ from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.fields import get_fields
+from exports.contacts.reports import forget_reports
 from exports.models import AuditEntry, Contact, ContactImport, OptOutReport
 from tests.support.console.pages import submit_form, text_of
 from tests.support.constants import ALIASES
@@ -94,17 +95,44 @@ def test_reporters_invalid_value_ends_nothing(shop: LetterShop) -> None:
     assert (run_crm(shop, "no").kept_opt_outs, read_ann(shop)) == (1, "perhaps")
 
 
-def test_invalid_value_is_a_first_report_but_joins_none(shop: LetterShop) -> None:
+def test_invalid_value_in_a_file_earns_no_right_to_end_anothers_report(shop: LetterShop) -> None:
     write(shop, "patch", "ann", do_not_mail="please stop")
 
     assert [run_crm(shop, cell).kept_opt_outs for cell in ("no", "n/a", "no")] == [1, 1, 1]
 
 
-def test_report_of_an_invalid_value_lapses_when_another_feed_has_the_opt_out(shop: LetterShop) -> None:
-    run_crm(shop, "n/a")
-    run_bureau(shop, "yes")
+@pytest.mark.parametrize(
+    ("history", "is_sent"),
+    [
+        ("crm n/a", True),
+        ("crm n/a, crm drops", True),
+        ("crm n/a, bureau yes", False),
+        ("crm n/a, crm drops, bureau yes", False),
+        ("crm n/a, form stop", False),
+        ("crm n/a, crm yes, bureau yes", True),
+        ("crm yes, crm n/a, bureau yes", True),
+        ("crm n/a, bureau yes, crm no, bureau forgotten", True),
+        ("crm n/a, bureau yes, bureau no, crm yes, bureau yes", True),
+        ("bureau deceased", False),
+        ("form yes, form stop, bureau yes, bureau forgotten", False),
+        ("form stop, bureau yes, bureau forgotten", False),
+    ],
+)
+def test_invalid_value_is_a_report_that_ends_no_other(shop: LetterShop, history: str, *, is_sent: bool) -> None:
+    for step in history.split(", "):
+        match step.split():
+            case ["crm", cell]:
+                run_crm(shop, None if cell == "drops" else cell)
+            case ["bureau", "forgotten"]:
+                forget_reports(shop.tenant.id, OptOutReport.objects.filter(feed__name="Bureau"))
+            case ["bureau", cell]:
+                assert list_kinds(run_bureau(shop, cell)) == []
+            case ["form", cell]:
+                write(shop, "patch", "ann", do_not_mail=cell)
 
-    assert (run_crm(shop, "no").kept_opt_outs, read_ann(shop)) == (1, "yes")
+    kept = [run_crm(shop, "no").kept_opt_outs for _night in range(2)]
+
+    assert (read_ann(shop) == "no", kept) == (is_sent, [int(not is_sent)] * 2)
 
 
 def test_late_file_reports_the_opt_out_that_it_repeats(shop: LetterShop) -> None:

@@ -27,6 +27,7 @@ MAX_HISTORIES = 60
 _IS_NO_REPORTER = "contact.number not in reports.own"
 _IS_WITHDRAWAL = "before == OptOutValue.YES or self.has(number)"
 _HAS_REFUSAL = "contact.normalized[reports.field.position - 1] == reports.field.opt_out_value == OptOutValue.YES"
+_NOTES_INVALID = "self.own_invalid.add(number)"
 _WRITES_NO = "OptOutValue.NO in map(normalize_boolean, texts)"
 
 
@@ -41,15 +42,15 @@ class Fault(NamedTuple):
 FAULTS = {
     "any file ends an opt-out": Fault([Mutation(OptOutGuard._overrules, _IS_NO_REPORTER, "False")], 1, "Sent"),
     "only a sole reporter ends an opt-out": Fault(
-        [Mutation(OptOutGuard._overrules, _IS_NO_REPORTER, "contact.number in reports.others")], 12, "Left out"
+        [Mutation(OptOutGuard._overrules, _IS_NO_REPORTER, "True")], 12, "Left out"
     ),
     "an opt-out without reports stays": Fault(
         [
             Mutation(OptOutGuard.protect, " or contact.number not in self._reported", ""),
             Mutation(
                 OptOutGuard._overrules,
-                "not reports.has(contact.number)",
-                f"not reports.has(contact.number) and not {_HAS_REFUSAL}",
+                "return False",
+                f"return self._is_file and text is not None and {_HAS_REFUSAL} and not is_opt_out(reports.field, text)",
             ),
         ],
         80,
@@ -80,19 +81,12 @@ FAULTS = {
     "a repeated withdrawal is no report": Fault(
         [Mutation(_FieldReports.record, _IS_WITHDRAWAL, "before == OptOutValue.YES")], 192, "Left out"
     ),
-    "an invalid value is no report": Fault(
-        [Mutation(_FieldReports.record, "elif not self.has(number)", "elif False")], 9, "Sent"
+    "an invalid value is no report": Fault([Mutation(_FieldReports.record, _NOTES_INVALID, "pass")], 9, "Sent"),
+    "an invalid value lets its feed end another's opt-out": Fault(
+        [Mutation(_FieldReports.record, _NOTES_INVALID, "self.own.add(number)")], 15, "Sent"
     ),
-    "an invalid value joins the reports": Fault(
-        [
-            Mutation(OptOutGuard._overrules, "self._is_file", "self._is_file and text != 'n/a'"),
-            Mutation(_FieldReports.record, "elif not self.has(number)", "elif True"),
-        ],
-        1,
-        "Sent",
-    ),
-    "the report of an invalid value never lapses": Fault(
-        [Mutation(_FieldReports.record, "saved.before.originals[index] and not before", "False")], 15, "Sent"
+    "a feed cannot end its own invalid value": Fault(
+        [Mutation(OptOutGuard._overrules, "contact.number in reports.others", "True")], 1, "Left out"
     ),
     "a feed's reports are not forgotten": Fault(
         [Mutation(forget_reports, "reports.delete()", "pass")], 153, "Left out"

@@ -15,14 +15,17 @@ class Flag:
 
     key: str
     text: str = ""
-    reporters: set[Source] = field(default_factory=set)
+    reporters: dict[Source, bool] = field(default_factory=dict)
+    """Whether each has written a valid opt-out, and not only an invalid value."""
 
     @property
     def leaves_out(self) -> bool:
         return self.text != "yes" if self.key == CONSENT else self.text not in ("no", "")
 
     def may_be_set(self, text: str, source: Source) -> bool:
-        return text == OPT_OUT[self.key] or not self.reporters or source in {*self.reporters, Source.WEB_FORM}
+        if text == OPT_OUT[self.key] or source is Source.WEB_FORM:
+            return True
+        return self.reporters.get(source, False) or self.reporters.keys() <= {source}
 
     def write(self, text: str, source: Source) -> None:
         replaced, self.text = self.text, text
@@ -30,13 +33,9 @@ class Flag:
             self.reporters.clear()
         elif self.key == CONSENT:
             if text == "no" and (replaced == "yes" or self.reporters):
-                self.reporters.add(source)
-        elif text == "yes":
-            if replaced not in ("yes", "no", ""):  # The reports behind an invalid value lapse.
-                self.reporters.clear()
-            self.reporters.add(source)
-        elif not self.reporters:  # An invalid value is a first report, but joins none.
-            self.reporters.add(source)
+                self.reporters[source] = True
+        else:
+            self.reporters[source] = text == "yes" or self.reporters.get(source, False)
 
 
 @dataclass
@@ -88,7 +87,7 @@ class Rules:
                 self.delete(contact_id)
             if file.source is Source.REGISTER:
                 for flag in self.contacts[contact_id].flags.values():
-                    flag.reporters.discard(file.source)
+                    flag.reporters.pop(file.source, None)
         return kept
 
     def write(self, row: Row) -> None:
@@ -115,7 +114,7 @@ class Rules:
     def forget_reports(self, source: Source) -> None:
         for contact in self.contacts.values():
             for flag in contact.flags.values():
-                flag.reporters.discard(source)
+                flag.reporters.pop(source, None)
 
 
 def _read_cells(file: File, row: Row) -> dict[str, str]:
