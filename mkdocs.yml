@@ -45,6 +45,7 @@ nav:
       - reference/lists.md
       - reference/campaigns.md
       - reference/partners.md
+      - reference/links.md
       - reference/partner-files.md
       - reference/names-and-deltas.md
       - reference/privacy.md

@@ -35,6 +35,13 @@ def get_jobs(settings: ExportSettings) -> list[BackgroundTask]:
             function="exports.privacy.processing.run",
             backlogs="exports.privacy.processing.BACKLOGS",
         ),
+        BackgroundTask(
+            "exports.mail_links",
+            "maintenance",
+            60,
+            function="exports.transports.link.mailing.run",
+            backlogs="exports.transports.link.mailing.BACKLOGS",
+        ),
         # Workers on the bulk queue have the API's database role, so they can create and cancel exports.
         BackgroundTask(
             "exports.run_bulk_actions",

@@ -65,8 +65,8 @@ PROCESSES = {
         secrets=(*_PARTNER_SECRETS, "PGP_SIGNING_KEY"),
     ),
     "maintenance": ProcessType(
-        "Recovers exports, ends holds, and sends notifications and privacy notices.",
-        _celery_worker("maintenance", threads=9),
+        "Recovers exports, ends holds, and sends notifications, links and privacy notices.",
+        _celery_worker("maintenance", threads=10),
         roles=("worker",),
         secrets=(*_PARTNER_SECRETS, "MAIL_URL", "PGP_SIGNING_KEY"),
     ),
@@ -80,7 +80,7 @@ PROCESSES = {
         "Tests connections and polls partners for acknowledgments.",
         _celery_worker("acknowledgments", threads=32, name="partners"),
         roles=("acknowledger",),
-        secrets=_PARTNER_SECRETS,
+        secrets=(*_PARTNER_SECRETS, "MAIL_URL"),
     ),
     "bulk": ProcessType(
         "Starts scheduled exports and runs bulk actions.",

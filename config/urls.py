@@ -15,6 +15,7 @@ from django.views.generic import RedirectView
 from exports.admin.notifications.pages import unsubscribe_view
 from exports.admin.team.sso_callback import callback_view
 from exports.admin.team.urls import public_urls
+from exports.admin.transports.link.pages import CollectionView
 from exports.api import errors
 from exports.operations import probes, prometheus
 
@@ -40,6 +41,7 @@ urlpatterns = [
     path("admin/account/", include(account_pages)),
     path("admin/", admin.site.urls),
     path("api/v1/", include("exports.api.urls")),
+    path("collect/<uuid:key>/", CollectionView.as_view()),
     path("unsubscribe/<uuid:key>/", unsubscribe_view),
     path("healthz/live", probes.live),
     path("healthz/ready", probes.ready),

@@ -17,6 +17,8 @@ class ActorKind(StrEnum):
     """Followed by the ID of an export's schedule, or of a scheduled import."""
     COMMAND = "command"
     """Followed by the name of the management command."""
+    COLLECTOR = "collector"
+    """Followed by the email address of someone at a partner who has entered a link's code."""
 
     @property
     def prefix(self) -> str:

@@ -116,7 +116,7 @@ def add_version(
     )
 
     # Testing an unapproved server would send it the credential of the approved one.
-    if destination.traits.has_server and not versions.redirects_credential(version.terms):
+    if destination.traits.has_test and not versions.redirects_credential(version.terms):
         ConnectionTest.objects.create(contract=version, requested_by=proposed_by)
     return version
 
@@ -127,7 +127,7 @@ def request_connection_test(version: DestinationContract, requested_by: str) -> 
     Return False if the test is not allowed, which happens in these cases:
 
     - The version is neither active nor proposed.
-    - The partner has no server.
+    - The partner has nothing to test.
     - The version uses a credential that was stored for a different server or account.
     """
     with transaction.atomic():
@@ -302,7 +302,7 @@ def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
 def is_tested(version: DestinationContract) -> bool:
     """Return whether a contract version has passed a connection test, or has no connection to test."""
     tests = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False)
-    return not version.destination.traits.has_server or tests.filter(report__problem="").exists()
+    return not version.destination.traits.has_test or tests.filter(report__problem="").exists()
 
 
 def has_overwrite_risk(version: DestinationContract) -> bool:

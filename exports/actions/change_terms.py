@@ -22,7 +22,7 @@ from exports.support.failpoints import failpoint
 
 logger = logging.getLogger(__name__)
 
-DOWNLOADS_STAY = "An export cannot be moved to or from a partner that takes downloads. Cancel it, and start a new one."
+DOWNLOADS_STAY = "An export cannot be moved to or from a partner without a server. Cancel it, and start a new one."
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -101,7 +101,7 @@ def _apply_edit(edit: TermsEdit) -> TermsResult:
     destination = Destination.objects.filter(id=edit.destination_id, tenant_id=edit.tenant_id).first()
     # This needs no lock: a partner's kind never changes, so neither does an export's.
     job = ExportJob.objects.select_related("destination").filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
-    if job and destination and (job.destination.traits.needs_user or destination.traits.needs_user):
+    if job and destination and (job.destination.traits.stores_files or destination.traits.stores_files):
         return NotChanged(job, DOWNLOADS_STAY)
 
     is_changed = write_unless_repeated(lambda: _write_terms(edit, destination), edit.job_id, edit.repeat_check)

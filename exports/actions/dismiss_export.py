@@ -8,6 +8,7 @@ from exports.delivery.statements import is_partner_answer
 from exports.models import Dismissal, ExportJob
 from exports.queries.attention import is_dismissed
 from exports.queries.history import History, load_history
+from exports.queries.uncollected import is_uncollected
 from exports.states import Status
 
 DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, Status.COMPLETED})
@@ -49,7 +50,7 @@ def dismiss_export(
         requested state.
     """
     job = ExportJob.objects.get(id=job_id)
-    if job.status not in DISMISSIBLE_STATUSES and not (is_superseded or undo):
+    if job.status not in DISMISSIBLE_STATUSES and not (is_superseded or undo or is_uncollected(job)):
         return False
 
     # Most exports of a bulk action were never dismissed, which spares loading their history.

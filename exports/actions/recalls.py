@@ -6,7 +6,7 @@ from django.db.models import Q
 from django.db.models.functions import Now
 
 from exports.actor_names import ActorKind
-from exports.models import CancellationRequest, ExportJob, Recall, RecallState
+from exports.models import CancellationRequest, DeletionCause, ExportJob, Recall, RecallState, StoredFile
 from exports.models.decisions import MAX_RECALL_DELAY
 from exports.queries.withdrawals import find_withdrawals
 from exports.states import Status
@@ -29,6 +29,8 @@ def open_recall(request: CancellationRequest, *, is_mistake_report: bool, is_bul
             is_from_console=is_from_console,
             is_mistake_report=is_mistake_report,
         )
+        # Whoever has not fetched a stored file yet never will.
+        StoredFile.objects.filter(job_id=request.job_id).delete_content(DeletionCause.RECALL)
 
 
 def recall_if_withdrawn(job: ExportJob) -> None:

@@ -20,6 +20,7 @@ from exports.admin.base.views import AttentionItem, Page
 from exports.admin.contacts.imports import list_import_problems
 from exports.admin.contacts.unanswered import list_unanswered
 from exports.admin.exports.attention_rows import list_export_rows
+from exports.admin.exports.link_problems import list_link_problems
 from exports.admin.partners.declined import list_declined_versions
 from exports.admin.partners.purposes import list_missing_purposes
 from exports.admin.partners.stop_files import list_possible_stop_files
@@ -158,6 +159,7 @@ PROVIDERS: Final[list[Provider]] = [
     list_rejected_schedules,
     _list_blocked_partners,
     _list_connection_problems,
+    list_link_problems,
     list_declined_versions,
     list_missing_purposes,
     list_possible_stop_files,

@@ -48,7 +48,7 @@ POSSIBLY_DOWNLOADED = Badge("amber", "Possibly downloaded", mark="?")
 NEVER_DOWNLOADED = Badge("grey", "Never downloaded", mark="⊘")
 
 _DISPUTABLE = (Status.COMPLETED, Status.FAILED, Status.OUTCOME_UNKNOWN)
-_ORDINARY_WAITS = (HoldCause.DELAYED, HoldCause.SOURCES, HoldCause.FULL)
+_ORDINARY_WAITS = (HoldCause.DELAYED, HoldCause.COLLECTION, HoldCause.SOURCES, HoldCause.FULL)
 
 
 def choose_badge(history: History, held: ActiveHold | None) -> Badge:
@@ -114,6 +114,7 @@ HOLD_CAUSES: Mapping[HoldCause, str] = {
     HoldCause.GUARD: "Safety check",
     HoldCause.SOURCES: "Waiting for current data",
     HoldCause.DELAYED: "Delayed start",
+    HoldCause.COLLECTION: "Waiting to be collected",
 }
 END_HOLD: Mapping[HoldCause, str] = {
     HoldCause.PAUSED: "Resume",

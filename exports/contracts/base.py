@@ -96,3 +96,4 @@ class Applies:
 
 
 UNLESS_DOWNLOADED: Final = Applies.unless("kind", pattern=TransportKind.DOWNLOAD)
+UNLESS_STORED: Final = Applies.unless("kind", pattern=f"{TransportKind.DOWNLOAD}|{TransportKind.LINK}")

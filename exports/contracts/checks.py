@@ -54,7 +54,7 @@ def check_folder(value: str) -> str:
     return value
 
 
-def _is_email(value: str) -> bool:
+def is_email(value: str) -> bool:
     try:
         validate_email(value)
     except ValidationError:
@@ -69,7 +69,7 @@ def check_notices_to(value: str) -> str:
     """
     if value.startswith("/"):
         return check_folder(value)
-    if value and not (_URL.fullmatch(value) or _is_email(value)):
+    if value and not (_URL.fullmatch(value) or is_email(value)):
         raise ValueError("Enter an email address, an https:// URL, or a folder such as /privacy.")
     if _URL_WITH_CREDENTIALS.match(value):
         raise ValueError("Remove the user name and password. Every user can read a contract, and it is kept forever.")

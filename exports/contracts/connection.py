@@ -6,14 +6,14 @@ Code outside a transport's package sees only the base class, so the type checker
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import import_module
-from typing import Annotated, ClassVar
+from typing import Annotated, ClassVar, NamedTuple
 from uuid import UUID
 
 from pydantic import Field
 from pydantic.fields import FieldInfo
 
 from exports.choices import Proof, TransportKind
-from exports.contracts.base import UNLESS_DOWNLOADED, Line, Terms
+from exports.contracts.base import UNLESS_STORED, Line, Terms
 from exports.contracts.delivery import ControlFile
 
 
@@ -69,6 +69,13 @@ class ContractFacts:
     uploads_notices: bool
 
 
+class Collectors(NamedTuple):
+    """The email addresses that may collect a partner's files, and for how many days a link works."""
+
+    addresses: tuple[str, ...] = ()
+    days: int = 0
+
+
 class ConnectionTerms(Terms):
     """The base class of each transport's terms. Transports share a term's name only by inheriting the term."""
 
@@ -82,7 +89,7 @@ class ConnectionTerms(Terms):
     kind: TransportKind
     contact: Line = Field("", title="Contact at the partner")
     """Whom to call if a file does not arrive or must not be used, such as “Pia, 0113 496 0000”."""
-    deadline_seconds: Annotated[int, UNLESS_DOWNLOADED] = Field(
+    deadline_seconds: Annotated[int, UNLESS_STORED] = Field(
         3_600, ge=10, le=86_400, title="Delivery deadline (seconds)"
     )
     """How long a delivery may take, including reconnections."""
@@ -115,6 +122,10 @@ class ConnectionTerms(Terms):
     def address(self) -> str:
         """Where files go, for display."""
         return ""
+
+    @property
+    def collectors(self) -> Collectors:
+        return Collectors()
 
     @property
     def upload_target(self) -> str:

@@ -14,7 +14,7 @@ from pydantic import AfterValidator, Field, model_validator
 from exports.choices import Operator
 from exports.contacts.conditions import ConditionGroup, Conditions, OneRowPer, find_list_conditions
 from exports.contacts.normalization import normalize_country
-from exports.contracts.base import UNLESS_DOWNLOADED, Applies, ContractPart, Line, Terms
+from exports.contracts.base import UNLESS_STORED, Applies, ContractPart, Line, Terms
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.notations import check_date_pattern, check_phone_country, has_whole_date
 from exports.purposes import Purpose
@@ -235,7 +235,7 @@ class SelectionTerms(Terms):
     """The fields by which the rows are sorted. Empty values come last, and the ID breaks ties."""
     too_long: TooLong = Field(TooLong.HOLD_THE_EXPORT, title="If values exceed a maximum length")
     """Releasing a held export cuts them too."""
-    only_changes: Annotated[bool, UNLESS_DOWNLOADED] = Field(default=False, title="Send only changes")
+    only_changes: Annotated[bool, UNLESS_STORED] = Field(default=False, title="Send only changes")
     """Send only contacts that were added, changed or removed since the last delivery. This adds a change marker
     column, unless there is one.
     """

@@ -157,7 +157,7 @@ class Versions:
         server or account. A download has no connection to test.
         """
         is_current = version in (self.active, self.proposed)
-        return is_current and version.destination.traits.has_server and not self.redirects_credential(version.terms)
+        return is_current and version.destination.traits.has_test and not self.redirects_credential(version.terms)
 
     def _is_approved(self, version: DestinationContract) -> bool:
         if version == self.active:

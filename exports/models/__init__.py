@@ -30,6 +30,7 @@ from exports.models.files import AuthorizedFile, ContactChange, ExportedContacts
 from exports.models.history import CreationRequest, ExportRejection, TermsChange
 from exports.models.import_choices import ImportMode, ImportTarget
 from exports.models.imports import ContactImport, ContactImportChunk, ImportSource, ImportStatus
+from exports.models.links import Link, LinkCode, LinkMail
 from exports.models.lists import Closeness, IdentifierList, ListEntry, ListMatch, ListRelease
 from exports.models.notifications import (
     Channel,
@@ -124,6 +125,9 @@ __all__ = [
     "ImportTarget",
     "Interval",
     "Invitation",
+    "Link",
+    "LinkCode",
+    "LinkMail",
     "ListEntry",
     "ListMatch",
     "ListRelease",

@@ -10,12 +10,15 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.sql import execute
 
 DOWNLOAD_PERIOD: Final = timedelta(hours=1)
+MAX_FILE_MEGABYTES: Final = 50
+MAX_FILE_BYTES: Final = MAX_FILE_MEGABYTES * 1024 * 1024
 
 
 class DeletionCause(models.TextChoices):
     EXPIRY = "Expiry", "Expired"
     ERASURE = "Erasure", "Deleted by an erasure"
     REWIND = "Rewind", "Deleted after a restore or failover"
+    RECALL = "Recall", "Recalled"
     SUPERSEDED = "Superseded", "Deleted for a later export"
 
 

@@ -111,7 +111,8 @@ def _explain(topic: Topic, reader: Reader | None) -> str:
     if topic.is_settled:
         return "This no longer needs attention."
     if _is_download(topic):
-        return "The user who started an export can download its file for one hour."
+        who = "The partner" if topic.partner and topic.partner.traits.is_collected else "The user who started an export"
+        return f"{who} can download its file for one hour."
 
     latest = topic.events[-1]
     failure = ""

@@ -66,7 +66,7 @@ GAUGES = {
         SELECT 'Queued', greatest({_AGE.format("min(coalesce(delay.ends_at, queued.created_at))")}, 0)
         FROM (SELECT id, created_at FROM export_jobs WHERE status = 'Queued' ORDER BY woken_at LIMIT 10000) AS queued
         CROSS JOIN LATERAL (SELECT max(coalesce(h.ended_at, h.until)) AS ends_at FROM holds h
-                            WHERE h.job_id = queued.id AND h.cause = 'Delayed') AS delay
+                            WHERE h.job_id = queued.id AND h.cause IN ('Delayed', 'Collection')) AS delay
         UNION ALL
         SELECT 'OutcomeUnknown', {_AGE.format("min(delivery_authorized_at)")}
         FROM (SELECT delivery_authorized_at FROM export_jobs WHERE status = 'OutcomeUnknown'

@@ -15,7 +15,7 @@ from uuid import UUID
 from django.db.models import Q, QuerySet
 
 from exports.access import TenantScope
-from exports.choices import HoldCause
+from exports.choices import PLANNED_WAITS, HoldCause
 from exports.contracts.versions import prefetch_contracts
 from exports.models import ExportJob, Hold
 from exports.models.for_policy import find_for_policy
@@ -112,8 +112,8 @@ def list_holds(jobs: Iterable[ExportJob]) -> dict[UUID, list[ActiveHold]]:
 
 
 def choose_shown_hold(holds: Sequence[ActiveHold]) -> ActiveHold | None:
-    """Return the hold that the console names. A delayed start reads as a promise, so any other hold comes first."""
-    return min(holds, key=lambda hold: hold.cause == HoldCause.DELAYED, default=None)
+    """Return the hold that the console names. A planned wait reads as a promise, so any other hold comes first."""
+    return min(holds, key=lambda hold: hold.cause in PLANNED_WAITS, default=None)
 
 
 def _rank_hold(hold: Hold) -> tuple[int, float, datetime]:

@@ -91,7 +91,7 @@ class ReceiptDownloadSerializer(_Serializer):
 
     expires_at = serializers.DateTimeField(format=None)
     deleted_at = serializers.DateTimeField(allow_null=True, format=None)
-    deletion_cause = serializers.CharField(allow_null=True, help_text="Expiry, Erasure, Rewind or Superseded.")
+    deletion_cause = serializers.CharField(allow_null=True, help_text="Expiry, Erasure, Rewind, Recall or Superseded.")
     downloads = DownloadSerializer(many=True)
 
 

@@ -25,7 +25,7 @@ from django.utils import timezone
 
 from exports import metrics, sql
 from exports.background.backlogs import Backlog, get_retry_delay
-from exports.choices import HoldCause
+from exports.choices import PLANNED_WAITS, HoldCause
 from exports.conf import get_settings
 from exports.contracts.versions import read_contract
 from exports.files.safety import Finding
@@ -277,7 +277,7 @@ def run_once() -> WakeResult:
     due.update(ended_at=F("until"), ended_by=MAINTENANCE, ended_reason="The hold expired.")
 
     canceled = ExportJob.objects.filter(id=OuterRef("job_id"), status=Status.CANCELED)
-    obsolete = holds.filter(Exists(canceled), cause=HoldCause.DELAYED, ended_at=None)
+    obsolete = holds.filter(Exists(canceled), cause__in=PLANNED_WAITS, ended_at=None)
     obsolete.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The export was cancelled.")
 
     # Such a partner is not polled, and its exports must be woken to be rejected.
@@ -375,9 +375,17 @@ def _wake_requested() -> int:
     woken = 0
     for destination in Destination.objects.exclude(wake_requested_at=None):
         if requested_at := destination.wake_requested_at:
+            _end_collection_waits(destination)
             woken += _wake_destination(destination, requested_at)
             Destination.objects.filter(id=destination.id, wake_requested_at=requested_at).update(wake_requested_at=None)
     return woken
+
+
+def _end_collection_waits(destination: Destination) -> None:
+    """Have a partner's exports look at its new contract, so that an address that it adds gets its links."""
+    queued = ExportJob.objects.filter(destination=destination, status=Status.QUEUED)
+    waits = Hold.objects.filter(cause=HoldCause.COLLECTION, ended_at=None, job_id__in=queued.values("id"))
+    waits.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The contract has changed.")
 
 
 def _wake_destination(destination: Destination, before: datetime) -> int:

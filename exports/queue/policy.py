@@ -21,6 +21,7 @@ from exports.contracts.versions import read_contract
 from exports.files.selections import find_contract_conflict
 from exports.models import ExportJob, Selection
 from exports.models.for_policy import ExportForPolicy
+from exports.queue.collection import NOT_COLLECTED, load_collection
 from exports.queue.replacements import find_replacement_conflict
 
 
@@ -130,17 +131,27 @@ def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
 def decide(export: ExportForPolicy, selection: Selection | None) -> Decision:
     """Decide whether a queued export may start, using the configured policy.
 
-    Two rules apply regardless of the policy:
+    These rules apply regardless of the policy:
 
     - An export with a future start time waits until that time.
+    - An export whose link has expired is rejected.
     - An export that conflicts with its contract is rejected.
     """
     if export.is_delayed:
         return PolicyHold("Waiting for its start time.", export.delayed_until)
+    if _has_link_expired(export):
+        return Reject((NOT_COLLECTED,))
     decision = get_policy().evaluate(export)
     if isinstance(decision, Allow) and (conflict := _find_conflict(export, selection, decision.contract)):
         return Reject((conflict,))
     return decision
+
+
+def _has_link_expired(export: ExportForPolicy) -> bool:
+    contract = read_contract(export.contract_id)
+    if contract is None or not contract.connection.kind.traits.is_collected:
+        return False
+    return load_collection(export.job.id, contract.connection.collectors).has_expired
 
 
 def _find_conflict(export: ExportForPolicy, selection: Selection | None, contract: Contract) -> str:

@@ -20,13 +20,14 @@ from exports.database.lost_response import retry_idempotent
 from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
 from exports.queue.holds import hold_for_sources, hold_full
-from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
+from exports.queue.policy import Allow, BuiltInReason, Decision, PolicyHold, Reject, decide
 from exports.queue.problems import record_export_problem
 from exports.queue.sources import ExportWithSources, describe_source_wait, find_with_sources
 from exports.states import Claim, Status, WriteResult
 from exports.support.failpoints import failpoint
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import run_attempt
+from exports.worker.link_offers import await_partner
 from exports.worker.process import WorkerProcess
 from exports.worker.writes import CLAIM_TIMEOUT_SECONDS, AttemptWrites
 
@@ -64,10 +65,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     with bound_contextvars(job_id=str(job_id), tenant_id=str(job.tenant_id), **request):
         try:
             selection = Selection.objects.get(id=export.selection_id) if export.selection_id else None
-            decision = decide(export, selection)
-            if isinstance(decision, Allow) and (reason := describe_source_wait(export)):
-                hold_for_sources(job, reason, worker.worker_id)
-                decision = PolicyHold(reason)
+            decision = _decide_or_hold(export, selection, worker.worker_id)
         except OperationalError, InterfaceError:
             raise
         except Exception as error:
@@ -90,6 +88,17 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
             case never:
                 assert_never(never)
         _acknowledge(acknowledge)
+
+
+def _decide_or_hold(export: ExportWithSources, selection: Selection | None, worker_id: str) -> Decision:
+    """Ask the policy. An export that it allows may still have to wait for its partner, and then for its sources."""
+    decision = decide(export, selection)
+    if isinstance(decision, Allow) and decision.contract.connection.kind.traits.is_collected:
+        decision = await_partner(export, selection, decision, worker_id)
+    if isinstance(decision, Allow) and (reason := describe_source_wait(export)):
+        hold_for_sources(export.job, reason, worker_id)
+        return PolicyHold(reason)
+    return decision
 
 
 def _start_if_room(

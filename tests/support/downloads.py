@@ -14,7 +14,7 @@ from django.test.utils import override_settings, setup_test_environment
 from exports.access import actor_name
 from exports.models import Destination, Download, ExportJob, StoredFile
 from exports.states import Status
-from exports.transports.download import storage
+from exports.transports.stored import storage
 from tests.support.console.pages import EXPORTS, signed_in, text_of
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory, UserFactory
 from tests.support.faults.scenarios import process_wake_up

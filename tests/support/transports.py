@@ -10,6 +10,7 @@ from exports.choices import TransportKind
 from exports.models import Destination, ExportJob
 from tests.support.downloads import PrintShop
 from tests.support.factories import ExportFactory, RecipientFactory
+from tests.support.links import LinkShop
 from tests.support.s3.partner import BucketPartner
 from tests.support.s3.servers import OWN_BUCKET
 
@@ -61,10 +62,27 @@ def _make_download(_request: pytest.FixtureRequest, terms: dict[str, Any]) -> Co
     )
 
 
+def _make_link(request: pytest.FixtureRequest, terms: dict[str, Any]) -> Counterpart:
+    shop = LinkShop(*map(request.getfixturevalue, ("settings", "mail_server", "local_worker")), **terms)
+
+    def create_export() -> ExportJob:
+        job = shop.offer()
+        shop.pia.come()
+        return job
+
+    return Counterpart(
+        shop.destination,
+        create_export=create_export,
+        receive=lambda: list(filter(None, [shop.pia.download()])),
+        before_publishing="store.before_commit",
+    )
+
+
 COUNTERPARTS: dict[str, Callable[[pytest.FixtureRequest, dict[str, Any]], Counterpart]] = {
     TransportKind.SFTP: _make_sftp,
     TransportKind.S3: _make_s3,
     MINIO: _make_s3,
     TransportKind.DOWNLOAD: _make_download,
+    TransportKind.LINK: _make_link,
 }
 """For each transport, the function that creates its counterpart with the given terms outside the connection."""

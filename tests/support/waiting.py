@@ -70,6 +70,12 @@ def blocked_by(holder: int) -> list[int]:
     return _fetch_pids("SELECT pid FROM pg_stat_activity WHERE %s = ANY(pg_blocking_pids(pid))", holder)
 
 
+def is_waiting_for_advisory_lock() -> bool:
+    with connections["default"].cursor() as cursor:
+        cursor.execute("SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted")
+        return bool(cursor.rowcount)
+
+
 def is_alive(pid: int) -> bool:
     """Return whether the database session still exists."""
     return bool(_fetch_pids("SELECT pid FROM pg_stat_activity WHERE pid = %s", pid))

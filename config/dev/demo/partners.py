@@ -8,6 +8,8 @@ CATALOGUE = "Maple catalogues"
 FORMER_PARTNER = "Pigeon Post (disabled)"
 NEW_PARTNER = "Newbridge insurance"
 PRINT_SHOP = "Corner print shop"
+LINK_PARTNER = "Linden Press"
+LINK_ADDRESS = "pia@linden.example"
 SILENT_PARTNER = "Harbour magazine"
 SLOW_PARTNER = "Snail Mail"
 WRONG_COLUMNS = "Evergreen loyalty programme"
@@ -21,6 +23,7 @@ EXPORT_NAMES = {
     FORMER_PARTNER: "Postcards",
     NEW_PARTNER: "Insurance offer",
     PRINT_SHOP: "Spring appeal",
+    LINK_PARTNER: "Gala invite",
     SILENT_PARTNER: "Winter issue",
     SLOW_PARTNER: "Annual report",
     WRONG_COLUMNS: "Members",

@@ -12,6 +12,8 @@ from config.dev.demo.partners import (
     ANALYTICS,
     CATALOGUE,
     FORMER_PARTNER,
+    LINK_ADDRESS,
+    LINK_PARTNER,
     LOYALTY_COLUMNS,
     MAILING_HOUSE,
     MISSING_FIELD,
@@ -110,6 +112,15 @@ def make_plan(stack: Stack, bucket: BucketAccount, webhook_url: str) -> dict[str
                 "columns": [],
                 "contract": make_postal_terms("letters.xlsx", "DE")
                 | {"layout": "workbook", "order": ["postal_code", "family_name"], "console_cancellation_seconds": 0},
+            },
+            {
+                "tenant": "nordwind",
+                "name": LINK_PARTNER,
+                "kind": "link",
+                "is_enabled": True,
+                "is_agreed": True,
+                "columns": [],
+                "contract": make_postal_terms("invitations.csv", "AT") | {"addresses": LINK_ADDRESS},
             },
             {
                 "tenant": "sonnenhof",

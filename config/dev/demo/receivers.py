@@ -1,16 +1,20 @@
 """An SMTP server and a webhook receiver that store incoming messages, for the demo and the tests."""
 
 import threading
+import time
 from email import message_from_bytes
 from email.message import EmailMessage
 from email.policy import default
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from socketserver import BaseServer, StreamRequestHandler, ThreadingTCPServer
 from typing import Any, Self, cast
 
 from standardwebhooks import Webhook, WebhookVerificationError
 
 from config.embedded.directory import LOOPBACK
+
+MAIL_FOLDER = "mail"
 
 
 class _Server:
@@ -28,10 +32,18 @@ class _Server:
 
 
 class MailServer(_Server, ThreadingTCPServer):
-    def __init__(self, handler: type[StreamRequestHandler] | None = None) -> None:
+    def __init__(self, handler: type[StreamRequestHandler] | None = None, folder: Path | None = None) -> None:
+        """If `folder` is given, each email is also saved there, for other processes."""
         super().__init__((LOOPBACK, 0), handler or _MailHandler)
         self.mails: list[EmailMessage] = []
         self.url = f"smtp://{LOOPBACK}:{self.server_address[1]}"
+        self._folder = folder
+
+    def accept(self, content: bytes) -> None:
+        self.mails.append(message_from_bytes(content, EmailMessage, policy=default))
+        if self._folder:
+            self._folder.mkdir(exist_ok=True)
+            (self._folder / f"{time.time_ns()}.eml").write_bytes(content)
 
 
 class _MailHandler(StreamRequestHandler):
@@ -42,9 +54,7 @@ class _MailHandler(StreamRequestHandler):
                 case b"DATA":
                     self.wfile.write(b"354 go on\r\n")
                     content = b"".join(iter(self.rfile.readline, b".\r\n"))
-                    cast("MailServer", self.server).mails.append(
-                        message_from_bytes(content, EmailMessage, policy=default)
-                    )
+                    cast("MailServer", self.server).accept(content)
                     self.wfile.write(b"250 accepted\r\n")
                 case b"QUIT":
                     self.wfile.write(b"221 bye\r\n")

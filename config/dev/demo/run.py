@@ -16,7 +16,7 @@ from config.dev.demo.console import choose_address, start_reloading_console
 from config.dev.demo.history import add_history
 from config.dev.demo.partners import ANALYTICS, get_account_name
 from config.dev.demo.plan import BUCKET, make_plan
-from config.dev.demo.receivers import MailServer, WebhookReceiver
+from config.dev.demo.receivers import MAIL_FOLDER, MailServer, WebhookReceiver
 from config.dev.demo.samples import (
     DOWNLOAD_TITLE,
     SAMPLES,
@@ -85,7 +85,7 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool, relo
 
         stack.start()
         stack_environment = announce_builds([stack.postgres.build, stack.broker.build], report)
-        mail_server = cleanup.enter_context(MailServer())
+        mail_server = cleanup.enter_context(MailServer(folder=stack.directory.path / MAIL_FOLDER))
         receiver = cleanup.enter_context(WebhookReceiver(port=stack.directory.choose_port("webhook")))
         with ThreadPoolExecutor() as background:
             starting_bucket = background.submit(start_bucket, stack.directory)

@@ -15,7 +15,9 @@ from django.conf import settings
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
+from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import format_html
 from django.views.decorators.http import require_POST
 from redis import Redis
 
@@ -31,7 +33,7 @@ from exports.background.broker import EXPORTS_QUEUE
 from exports.errors import ExportError
 from exports.files.campaign_terms import NotSentRecently, RowLimit
 from exports.files.selections import build_selection
-from exports.models import Destination, ExportJob
+from exports.models import Destination, ExportJob, Link
 from exports.states import FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, count_evidence, reconcile_outcome
 
@@ -74,6 +76,14 @@ def set_up_download(partner: Destination, actor: str) -> Situation:
         "If you try this again, the appeal goes to other households."
     )
     return Situation(job, hint)
+
+
+def set_up_link(partner: Destination, actor: str) -> Situation:
+    job = _start(partner, actor)
+    mailed = Link.objects.filter(job=job, mailed_at__isnull=False)
+    _wait_until(mailed.exists, f"The link to {partner} was not mailed. Open its export to see why.")
+    hint = 'No file exists yet, so you can still cancel. Or <a href="{}">read their email</a>, and collect the file.'
+    return Situation(job, format_html(hint, reverse("demo_mailbox")))
 
 
 def set_up_replace(partner: Destination, actor: str) -> Situation:
@@ -159,6 +169,7 @@ DECISIONS: Final = {
     "stop": Scenario("Stop a running export", "cancel_exportjob", partners.SLOW_PARTNER, set_up_stop),
     "late": Scenario("Cancel too late", "cancel_exportjob", partners.MAILING_HOUSE, set_up_late_cancel),
     "download": Scenario("Download a file", "download_exportjob", partners.PRINT_SHOP, set_up_download),
+    "link": Scenario("Collect with a link", "add_exportjob", partners.LINK_PARTNER, set_up_link),
     "replace": Scenario("Replace a failure", "replace_unsent_exportjob", partners.WRONG_COLUMNS, set_up_replace),
     "reconcile": Scenario("Reconcile an outcome", "reconcile_exportjob", partners.SILENT_PARTNER, set_up_reconcile),
     "correct": Scenario("Correct a record", "correct_exportjob", partners.SILENT_PARTNER, set_up_correct),

@@ -268,8 +268,8 @@ def _choose_secret(spec: Mapping[str, Any]) -> Credential:
 def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contract:
     shared = {"purposes": [Purpose.SERVICE], "columns": spec["columns"] or SAMPLE_COLUMNS, "max_running": 2}
     shared |= spec.get("contract", {})
-    if spec.get("kind") == TransportKind.DOWNLOAD:
-        return Contract.from_flat({"kind": TransportKind.DOWNLOAD} | shared)
+    if spec.get("kind") in {TransportKind.DOWNLOAD, TransportKind.LINK}:
+        return Contract.from_flat({"kind": spec["kind"]} | shared)
     if "credential" in spec:
         return Contract.from_flat({"kind": spec["kind"], "credential_id": credential_id} | shared)
     server = {

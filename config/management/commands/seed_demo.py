@@ -21,7 +21,7 @@ class Command(BaseCommand):
         clients: [{name, tenant}]
         destinations: [{tenant, name, host, port, host_key, user, password, private_key, method, is_enabled,
             is_agreed, columns, contract}], where `contract` is optional and overrides the default terms.
-            With `"kind": "download"`, the keys from `host` to `method` are omitted.
+            With the `kind` `download` or `link`, the keys from `host` to `method` are omitted.
             With any other `kind`, `credential` has the fields of that transport's credential, and the
             server's terms are in `contract`.
         lists: Optional. [{tenant, name, kind}]. Each list gets every 30th contact.

@@ -158,7 +158,7 @@ def _list_too_late(request: HttpRequest, jobs: QuerySet[ExportJob], advice: str)
         if situation.is_undelivered and not situation.recall and not situation.is_disputed:
             rows.append(Row(situation))  # For example, its file has expired unused.
             continue
-        whom = f"Prepared for {name_holder(job)}" if job.destination.traits.stores_files else find_contact(job)
+        whom = f"Prepared for {name_holder(job)}" if job.destination.traits.needs_user else find_contact(job)
         details = (whom, file_tag(situation.history), REPEAT_DELETED_CHANGES if situation.history.is_delta else "")
         rows.append(Row(situation, tuple(filter(None, details))))
     has_files = any(row.notes for row in rows)

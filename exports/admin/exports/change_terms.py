@@ -31,7 +31,6 @@ from exports.admin.base.forms import (
     DestinationField,
     FormStep,
     current_step,
-    exclude_downloads,
     long_text,
 )
 from exports.admin.base.stale_forms import StaleGuard
@@ -42,6 +41,7 @@ from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.admin.same_mailing import build_warning, read_check
 from exports.admin.status_text import BUSY_UNKNOWN
+from exports.choices import TransportKind
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
@@ -227,7 +227,7 @@ def _describe_recipients(partner: Destination) -> str:
 
 def _find_partners(job: ExportJob) -> QuerySet[Destination]:
     enabled = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True)
-    return exclude_downloads(enabled).order_by("name")
+    return enabled.exclude(kind__in=[kind for kind in TransportKind if kind.traits.stores_files]).order_by("name")
 
 
 def _has_column_values(job: ExportJob) -> bool:
@@ -238,7 +238,7 @@ def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
     """Return the reason why the export's partner cannot be changed, or an empty string."""
     if job.replaces_job_id is not None:
         return "A replacement always goes to the same partner as its original."
-    if job.destination.traits.needs_user:
+    if job.destination.traits.stores_files:
         return DOWNLOADS_STAY
     if _has_column_values(job):
         return "This export has values for its partner's columns. Cancel it, and start a new export."

@@ -11,6 +11,7 @@ from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import ExportAction
 from exports.admin.exports.situations import Situation
+from exports.queries.uncollected import is_uncollected
 from exports.states import Status
 
 NOTHING_ELSE_CHANGES: Final = "This sends nothing, cancels no replacement, and changes no recorded outcome."
@@ -29,6 +30,11 @@ class DismissView(ExportAction):
 
     @classmethod
     def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
+        if (
+            situation.job.status in {Status.COMPLETED, Status.REJECTED}
+            and situation.job.destination.traits.is_collected
+        ):
+            return situation.is_dismissed or is_uncollected(situation.job)
         if situation.job.status == Status.COMPLETED:
             return situation.is_disputed
         return situation.job.status in DISMISSIBLE_STATUSES or situation.is_dismissed

@@ -39,20 +39,20 @@ CHECK_THE_LOG: Final = (
 
 def name_holder(job: ExportJob) -> str:
     """Return who would have the export's file: the partner, or the user for whom a download was prepared."""
-    if job.destination.traits.stores_files:
+    if job.destination.traits.needs_user:
         return format_actor(job.created_by)
     return str(job.destination.name)
 
 
 def is_holder(request: HttpRequest, job: ExportJob) -> bool:
     """Return whether the export's file was prepared for this very user, who then has nobody to ask about it."""
-    return job.destination.traits.stores_files and job.created_by == actor_name(request.user)
+    return job.destination.traits.needs_user and job.created_by == actor_name(request.user)
 
 
 def find_contact(job: ExportJob) -> str:
     """Return today's contact at the partner, such as "Pia, 0113 496 0000". Empty if none is needed or known."""
     contract = read_contract(job.destination.active_contract_id)
-    if contract is None or job.destination.traits.stores_files:
+    if contract is None or job.destination.traits.needs_user:
         return ""
     return contract.connection.contact
 
@@ -167,7 +167,7 @@ def write_log_email(histories: Sequence[History]) -> str:
 
 def write_deletion_email(history: History, repair: ListRepair, *, has_other_copy: bool) -> str:
     if history.job.destination.traits.stores_files:
-        return write_email(f"Please do not download {history.name_at_partner} or pass it on, and delete any copy.")
+        return write_email(f"Please do not use {history.name_at_partner} or pass it on, and delete any copy.")
     return write_email(
         _describe_upload(history),
         "It should not have been sent. If you have it or receive it, please delete it without using it, and confirm.",

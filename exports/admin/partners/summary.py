@@ -79,6 +79,11 @@ class Summary:
                 yield text, None
 
     @property
+    def receiver(self) -> str:
+        connection = self.contract.connection
+        return ", ".join(connection.collectors.addresses) or connection.account
+
+    @property
     def is_stop_file(self) -> bool:
         return makes_stop_file(self.contract.filters, self.fields, is_stop_file=self.contract.is_stop_file)
 

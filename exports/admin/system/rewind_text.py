@@ -50,6 +50,8 @@ def list_partner_rows(review: Review) -> Iterator[PartnerRow]:
             continue
         if destination.traits.stores_files:
             sentence = "We cannot check downloads. Ask your colleagues which files they have passed on."
+            if destination.traits.is_collected:
+                sentence = "We cannot check links. Ask the partner which files it has collected."
             yield PartnerRow(destination, "", [sentence], "")
             continue
 

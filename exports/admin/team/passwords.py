@@ -25,8 +25,8 @@ from django.utils.http import urlsafe_base64_encode
 
 from exports.actions import team
 from exports.admin.base.access import public_url
-from exports.admin.base.mail_failures import log_mail_failure
 from exports.compat.allauth import rate_limit
+from exports.support.mail_errors import log_mail_failure
 
 logger = logging.getLogger(__name__)
 

@@ -2,12 +2,12 @@
 -- while the download waited for its lock.
 -- Locks: none.
 -- Role: exports_api.
--- Returns: Allowed, NotStored, NotRecipient, NotDownloader, Expired, Deleted, ContactSuppressed, Disabled or Held.
+-- Returns: NotRecipient, NotDownloader, or the result of `exports_check_file`.
 CREATE OR REPLACE FUNCTION exports_check_download(job uuid, requester int) RETURNS text LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN coalesce((
         SELECT CASE
-            WHEN j.created_by <> 'user:' || u.username THEN 'NotRecipient'
+            WHEN NOT public.exports_has_trait(d.kind, 'needs_user') OR j.created_by <> 'user:' || u.username THEN 'NotRecipient'
             WHEN NOT (u.is_active AND u.is_staff) THEN 'NotDownloader'
             WHEN NOT u.is_superuser AND NOT EXISTS (
                 SELECT FROM public.memberships m, public.auth_permission p
@@ -17,17 +17,10 @@ BEGIN
                                SELECT permission_id FROM public.auth_user_groups
                                JOIN public.auth_group_permissions USING (group_id) WHERE user_id = u.id))
                 THEN 'NotDownloader'
-            WHEN f.expires_at <= clock_timestamp() THEN 'Expired'
-            WHEN f.deleted_at IS NOT NULL THEN 'Deleted'
-            WHEN public.exports_is_objected_to(j.tenant_id, j.attempt_id) THEN 'ContactSuppressed'
-            WHEN NOT (t.is_active AND d.is_enabled) THEN 'Disabled'
-            WHEN public.exports_frozen() THEN 'Held'
-            WHEN EXISTS (SELECT FROM public.exports_holds_on(NULL, NULL, d.id, t.id) h WHERE h.cause = 'Paused') THEN 'Held'
-            ELSE 'Allowed' END
+            ELSE public.exports_check_file(job) END
         FROM public.stored_files f
         JOIN public.export_jobs j ON j.id = f.job_id
         JOIN public.destinations d ON d.id = j.destination_id
-        JOIN public.tenants t ON t.id = j.tenant_id
         JOIN public.auth_user u ON u.id = requester
         WHERE f.job_id = job), 'NotStored');
 END $$;

@@ -7,7 +7,7 @@
 CREATE OR REPLACE FUNCTION exports_forget_deleted_contacts() RETURNS void LANGUAGE sql AS $$
     WITH recorded AS (
         SELECT f.attempt_id, j.destination_id, e.recorded_at,
-               d.kind = 'download' OR f.counts ->> 'before_narrowing' IS NOT NULL AS is_partial,
+               public.exports_has_trait(d.kind, 'stores_files') OR f.counts ->> 'before_narrowing' IS NOT NULL AS is_partial,
                j.status NOT IN ('Queued', 'Running', 'Delivering', 'OutcomeUnknown')
                AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days) AS is_expired
         FROM public.authorized_files f

@@ -29,7 +29,8 @@ BEGIN
                   AND r.kind IN ('Finished', 'ResolvedByRecovery')) AS ended_at,
                -- A replacement does not count, because the partner may have dropped it as a repeat. Nor does a download,
                -- which may never have been passed on.
-               f.attempt_id IS NOT NULL AND j.status = 'Completed' AND j.replaces_job_id IS NULL AND d.kind <> 'download'
+               f.attempt_id IS NOT NULL AND j.status = 'Completed' AND j.replaces_job_id IS NULL
+               AND NOT public.exports_has_trait(d.kind, 'stores_files')
                AND c.key_field IS NULL AND f.counts ->> 'before_narrowing' IS NULL
                AND NOT EXISTS (SELECT FROM public.export_attempt_events r
                                WHERE r.job_id = e.job_id AND r.kind = 'DeliveryEvidence'

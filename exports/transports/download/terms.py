@@ -1,29 +1,15 @@
 """The terms of a partner whose files are downloaded and passed on by hand."""
 
-from collections.abc import Iterator
 from typing import Final, Literal
 
 from exports.choices import TransportKind
-from exports.contracts.connection import ConnectionTerms, ContractFacts
+from exports.transports.stored.terms import StoredTerms
 
 
-class DownloadTerms(ConnectionTerms):
-    """There is no server, so nothing orders, overwrites or acknowledges files, and any file name is allowed."""
-
+class DownloadTerms(StoredTerms):
     method = "for download"
-    # Someone opens the file in Excel, which needs a byte order mark to recognize UTF-8, and runs formulas.
-    suggested_terms = {"encoding": "utf-8-sig", "spreadsheet_safe": True, "line_end": "crlf"}
 
     kind: Literal[TransportKind.DOWNLOAD] = TransportKind.DOWNLOAD
-
-    def find_contract_conflicts(self, contract: ContractFacts) -> Iterator[tuple[str, str]]:
-        if contract.only_changes:
-            yield (
-                "only_changes",
-                "A download always has the whole selection, because no one knows what the partner has.",
-            )
-        if contract.uploads_notices:
-            yield "notices_to", "This partner has no server. Enter an email address or a webhook URL."
 
 
 TERMS: Final = DownloadTerms

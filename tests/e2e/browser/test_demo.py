@@ -1,5 +1,6 @@
 """Follow each demo scenario in a browser, starting from the console's overview page."""
 
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -55,6 +56,10 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
         page.get_by_role("button", name="Download the file").click()
     assert read_sheet(download.value.path().read_bytes())[0][:2] == ["external_id", "given_name"]
 
+    start(page, demo, "Collect with a link")
+    wait_for_banner(page, "Waiting to be collected")
+    collect_on_a_phone(page)
+
     start(page, demo, "Replace a failure", "Replace")
     page.get_by_label("Reason").fill("The contract is fixed.")
     page.locator("#action-form button[type=submit]").first.click()
@@ -71,6 +76,25 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     enter_true_answer(page, demo, "Ticket 8")
     submit(page, "Marked as delivered")
     page.locator("#state", has_text="“Ticket 8”, recorded by root").wait_for()
+
+
+def collect_on_a_phone(console: Page) -> None:
+    """Act as the partner, in a narrow browser that has no JavaScript and no session."""
+    console.get_by_role("link", name="read their email").click()
+    link = console.get_by_role("link", name="/collect/").first.inner_text()
+    with console.context.browser.new_context(
+        java_script_enabled=False, viewport={"width": 360, "height": 640}
+    ) as phone:
+        page = phone.new_page()
+        page.goto(link)
+        page.get_by_role("button", name="Send me a code").click()
+        page.get_by_label("Code").wait_for()
+        console.reload()
+        page.get_by_label("Code").fill(re.search(r"Your code is (\d+)", console.inner_text("main"))[1])
+        page.get_by_role("button", name="Get the file").click()
+        with page.expect_download(timeout=60_000) as download:
+            page.get_by_role("button", name="Download the file").click(timeout=60_000)
+        assert download.value.path().read_bytes().startswith(b"external_id,given_name")
 
 
 def test_every_demo_scenario_ends_with_the_expected_outcome(chromium: Browser, demo: Demo) -> None:

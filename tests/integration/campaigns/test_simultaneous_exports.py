@@ -4,11 +4,10 @@ import pytest
 
 from exports.delivery.evidence import NotPublishedReason
 from exports.models import ExportAttemptEvent
-from exports.sql import execute
 from tests.support.campaigns import ALL
 from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.queries import reload
-from tests.support.waiting import wait_until
+from tests.support.waiting import is_waiting_for_advisory_lock, wait_until
 from tests.support.worker import armed, paused_at
 
 pytestmark = [pytest.mark.django_db(transaction=True, databases="__all__"), pytest.mark.usefixtures("check_invariants")]
@@ -26,10 +25,6 @@ def pair(charity):
 
 def count_rebuilds(job):
     return ExportAttemptEvent.objects.filter(job=job, detail__contains=NotPublishedReason.FILE_SENT).count()
-
-
-def is_waiting_for_lock():
-    return bool(execute("SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"))
 
 
 @pytest.mark.parametrize("point", ["build.before", "build.after", "authorize.before"])
@@ -54,7 +49,7 @@ def test_second_export_waits_until_the_first_has_committed(charity, local_worker
         pause.wait()
         with armed("authorize.listed", lambda: None):
             attempts.append(local_worker.start(second))
-            wait_until(lambda: is_waiting_for_lock() or attempts[1].done())
+            wait_until(lambda: is_waiting_for_advisory_lock() or attempts[1].done())
     for attempt in attempts:
         attempt.result(timeout=20)
     charity.finish_rebuilds()

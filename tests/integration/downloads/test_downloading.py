@@ -29,7 +29,7 @@ from exports.privacy.requests import decide_match, lift_request
 from exports.sql import execute
 from exports.states import FailureReason, Status
 from exports.support.credentials import new_key
-from exports.transports.download import transport
+from exports.transports.stored import transport
 from tests.support import transitions
 from tests.support.console.pages import (
     EVERYONE,
@@ -435,7 +435,7 @@ def test_erasure_that_finds_nobody_leaves_the_file(shop: PrintShop, local_worker
 def test_late_cancellation_says_whether_a_copy_can_exist(shop: PrintShop, local_worker: LocalWorker) -> None:
     job = shop.store(local_worker)
     url = f"{EXPORTS}{job.id}/cancel/"
-    advice = r"Do not download \S+ or pass it on, and delete any copy\."
+    advice = r"Do not use \S+ or pass it on, and delete any copy\. Recording this deletes the stored file\."
     assert re.search(advice, text_of(shop.client.get(url)))
 
     expire(job)

@@ -32,8 +32,8 @@ from exports.models import (
 )
 from exports.models.base import ClockTimestamp
 from exports.states import FailureReason, Status
-from exports.transports.download import downloading, transport
-from exports.transports.download.storage import FileUnreadableError
+from exports.transports.stored import downloading, transport
+from exports.transports.stored.storage import FileUnreadableError
 from tests.support.audit import find_violations
 from tests.support.database.patches import patch_function
 from tests.support.downloads import CONTENT, SMALL_CHUNK_BYTES, PrintShop, expire, file_url
@@ -83,7 +83,8 @@ def wait_until_blocked(work: Future[Any], sessions: int = 1) -> None:
 def without_checks(*starts: str) -> Iterator[None]:
     with ExitStack() as stack:
         for each in starts:
-            stack.enter_context(patch_function("exports_check_download", f"WHEN {each}", f"WHEN false AND {each}"))
+            function = "exports_check_download" if " u." in each.replace("(", " ") else "exports_check_file"
+            stack.enter_context(patch_function(function, f"WHEN {each}", f"WHEN false AND {each}"))
         yield
 
 
@@ -185,7 +186,7 @@ def test_download_waits_for_an_opt_out_that_is_being_committed(local_worker: Loc
 CHANGES: dict[str, tuple[Callable[[ExportJob], object], Mutation]] = {
     "expiry": (
         lambda _: StoredFile.objects.update(expires_at=ClockTimestamp()),
-        lambda: patch_function("exports_check_download", "clock_timestamp()", "statement_timestamp()"),
+        lambda: patch_function("exports_check_file", "clock_timestamp()", "statement_timestamp()"),
     ),
     "lost role": (lambda _: User.groups.through.objects.all().delete(), lambda: without_checks("NOT u.is_superuser")),
     "lost tenant": (lambda _: Membership.objects.all().delete(), lambda: without_checks("NOT u.is_superuser")),

@@ -173,7 +173,7 @@ FAULTS = {
     ),
     "a download ignores privacy requests": Fault(
         patch_function(
-            "exports_check_download",
+            "exports_check_file",
             "WHEN public.exports_is_objected_to",
             "WHEN false AND public.exports_is_objected_to",
         ),

@@ -9,13 +9,16 @@ from datetime import timedelta
 from typing import get_args
 from uuid import uuid4
 
-from exports.choices import AUTOMATIC_HOLDS, FieldRole, FieldType
+import pytest
+
+from exports.choices import AUTOMATIC_HOLDS, FieldRole, FieldType, TransportKind
 from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.delivery.evidence import Evidence, NotPublishedReason
 from exports.feed_kinds import FeedKind
 from exports.files.contact_set import PART_SIZE, ContactSet
 from exports.files.counts import BuildCounts
 from exports.privacy.processing import COMMIT_MARGIN
+from exports.sql import execute
 from exports.states import TERMINAL, Status
 from exports.support.program import BASE_DIR
 from tests.support.database.guards import Sandbox
@@ -91,3 +94,12 @@ def test_sql_finds_and_clears_the_bits_that_python_sets(sandbox: Sandbox) -> Non
         assert sandbox.value(query, tenant_id, list(parts), b"".join(parts.values())) is (number in members)
     cleared = sandbox.value("SELECT exports_clear_bits(%s, %s::bigint[])", parts[5], [5 * PART_SIZE + 9])
     assert cleared == encode(5 * PART_SIZE + 700)[5]
+
+
+@pytest.mark.django_db
+def test_sql_knows_each_transports_traits() -> None:
+    for kind in TransportKind:
+        for trait in ("stores_files", "needs_user", "is_collected"):
+            assert execute("SELECT exports_has_trait(%(kind)s, %(trait)s)", {"kind": kind, "trait": trait}) == [
+                (getattr(kind.traits, trait),)
+            ]

@@ -58,7 +58,7 @@ def job(counterpart: Counterpart) -> ExportJob:
 def test_every_transport_package_is_registered() -> None:
     packages = {each.name for each in pkgutil.iter_modules(transports.__path__) if each.ispkg}
 
-    assert packages == {*TransportKind, "remote"}
+    assert packages == {*TransportKind, "remote", "stored"}
 
 
 def test_no_two_terms_share_a_name() -> None:

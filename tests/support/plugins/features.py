@@ -7,7 +7,7 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.models import Tenant
-from exports.transports.download import storage
+from exports.transports.stored import storage
 from tests.support.association import Association
 from tests.support.downloads import SMALL_CHUNK_BYTES, PrintShop
 from tests.support.factories import ContactFactory

@@ -22,6 +22,7 @@ from exports.models import ClientScope
 from exports.operations.prometheus import GAUGES
 from exports.states import TRANSITIONS, CancellationOutcome, FailureReason, Status
 from exports.support.program import BASE_DIR
+from exports.transports.link.terms import LinkTerms
 from exports.transports.s3.terms import S3Terms
 from exports.transports.sftp.terms import SftpTerms
 from tests.support.docs.generated import TABLES, update_tables
@@ -110,6 +111,7 @@ def test_partner_file_reference_lists_every_key() -> None:
         Contract,
         SftpTerms,
         S3Terms,
+        LinkTerms,
         ControlFile,
         Column,
         Condition,

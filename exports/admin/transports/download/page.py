@@ -4,8 +4,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from django.forms import Form
-from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
-from django.utils.http import content_disposition_header
+from django.http import HttpRequest, HttpResponse
 
 from exports.access import actor_name
 from exports.admin.base.access import audit, current_user
@@ -16,11 +15,12 @@ from exports.admin.exports.action_page import ExportAction, render_busy
 from exports.admin.exports.remedies import repeat_url
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
+from exports.admin.transports.file_response import respond_with_file
 from exports.models import ExportJob
 from exports.states import Status
 from exports.support.credentials import SecretError
-from exports.transports.download.downloading import Access, DownloadRefusedError, check_access, start_download
-from exports.transports.download.storage import FileUnreadableError
+from exports.transports.stored.downloading import Access, DownloadRefusedError, check_access, start_download
+from exports.transports.stored.storage import FileUnreadableError
 
 _REFUSALS: Final[Mapping[Access, tuple[int, str]]] = {
     Access.NOT_STORED: (404, "This export has no file to download."),
@@ -63,7 +63,7 @@ class DownloadView(ExportAction):
         # Ask now. A download leaves the browser on the page that started it, which must not be the prompt.
         if REFRESH_HEADER not in self.request.headers:
             require_reauthentication(self.request)
-        return self.render(is_withdrawn=self.situation.withdrawal is not None)
+        return self.render()
 
     def act(self, _form: Form) -> Any:
         """Record a download, and stream the file."""
@@ -78,12 +78,7 @@ class DownloadView(ExportAction):
             return self.render_notice(notice)
 
         audit(self.request, "Downloaded the file of an export", job)
-        headers = {
-            "Content-Disposition": content_disposition_header(as_attachment=True, filename=str(job.expected_file_name)),
-            # Browsers discard a file that ends early.
-            "Content-Length": job.expected_file_bytes,
-        }
-        return StreamingHttpResponse(chunks, content_type="application/octet-stream", headers=headers)
+        return respond_with_file(job, chunks)
 
     def _render_refusal(self, job: ExportJob, access: Access) -> HttpResponse:
         if access is Access.BUSY:

@@ -1,4 +1,5 @@
--- Records a download if `exports_check_download` allows it, and returns that function's result.
+-- Records a download if it is allowed, and returns the result of `exports_check_download`. A collector is no user, so
+-- the caller has checked who they are, and only the file is checked here.
 -- Privacy requests change their links under the lock that this statement shares. A request therefore either commits
 -- first and refuses the download, or sees its record and notifies the partner (I11, I14).
 WITH locked AS MATERIALIZED (
@@ -6,8 +7,11 @@ WITH locked AS MATERIALIZED (
     FROM export_jobs
     WHERE id = %(job_id)s::uuid),
 evaluated AS MATERIALIZED (
-    SELECT id, created_by, exports_check_download(id, %(user_id)s::int) AS result FROM locked),
+    SELECT id, created_by,
+           CASE WHEN %(collector)s::text IS NULL THEN exports_check_download(id, %(user_id)s::int)
+                ELSE exports_check_file(id) END AS result
+    FROM locked),
 recorded AS (
     INSERT INTO downloads (id, file_id, downloaded_by)
-    SELECT %(download_id)s::uuid, id, created_by FROM evaluated WHERE result = 'Allowed')
+    SELECT %(download_id)s::uuid, id, coalesce(%(collector)s::text, created_by) FROM evaluated WHERE result = 'Allowed')
 SELECT result FROM evaluated;

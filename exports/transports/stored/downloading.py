@@ -11,6 +11,7 @@ from typing import Final
 
 from django.db import transaction
 
+from exports.actor_names import ActorKind
 from exports.contacts.locks import name_links_lock
 from exports.database.lost_response import write_or_reread
 from exports.errors import ExportError
@@ -18,7 +19,7 @@ from exports.files.new_opt_outs import has_new_opt_outs
 from exports.models import Download, ExportJob
 from exports.sql import execute, strip_header
 from exports.support.failpoints import failpoint
-from exports.transports.download.storage import FileUnreadableError, read_file
+from exports.transports.stored.storage import FileUnreadableError, read_file
 
 logger = logging.getLogger(__name__)
 
@@ -60,14 +61,23 @@ def check_access(job: ExportJob, user_id: int) -> Access:
     return _check_opt_outs(job, Access(result))
 
 
+def check_file(job: ExportJob) -> Access:
+    """Like `check_access()`, for someone who may have the file."""
+    ((result,),) = execute("SELECT * FROM exports_check_file(%(job_id)s)", {"job_id": job.id})
+    return _check_opt_outs(job, Access(result))
+
+
 def _check_opt_outs(job: ExportJob, access: Access) -> Access:
     return Access.OPTED_OUT if access is Access.ALLOWED and has_new_opt_outs(job) else access
 
 
-def start_download(job: ExportJob, user_id: int) -> Iterator[bytes]:
+def start_download(job: ExportJob, recipient: int | str) -> Iterator[bytes]:
     """Commit the record of a download, and return the file's chunks. Must not be called in a transaction.
 
     If the file is deleted while it is being sent, the iterator raises `FileUnreadableError`.
+
+    Args:
+        recipient: A user's ID, or an address whose right to collect the file the caller has checked.
 
     Raises:
         DownloadRefusedError: Nothing may be sent.
@@ -78,9 +88,9 @@ def start_download(job: ExportJob, user_id: int) -> Iterator[bytes]:
     try:
         first = next(chunks, b"")  # An unreadable file must not be recorded as disclosed.
     except FileUnreadableError:
-        _require(check_access(job, user_id))
+        _require(check_file(job) if isinstance(recipient, str) else check_access(job, recipient))
         raise
-    _require(_record_download_if_allowed(job, user_id))
+    _require(_record_download_if_allowed(job, recipient))
     logger.info("file_downloaded")
     return chain([first], chunks)
 
@@ -90,9 +100,11 @@ def _require(access: Access) -> None:
         raise DownloadRefusedError(access)
 
 
-def _record_download_if_allowed(job: ExportJob, user_id: int) -> Access:
+def _record_download_if_allowed(job: ExportJob, recipient: int | str) -> Access:
     download_id = uuid.uuid4()
-    ids = {"download_id": download_id, "job_id": job.id, "user_id": user_id}
+    ids = {"download_id": download_id, "job_id": job.id, "user_id": recipient, "collector": None}
+    if isinstance(recipient, str):
+        ids |= {"user_id": None, "collector": ActorKind.COLLECTOR.add_prefix(recipient)}
 
     def write() -> Access:
         failpoint("download.before")

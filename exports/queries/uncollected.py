@@ -1,0 +1,50 @@
+"""Finds the exports whose partner should have collected a file, and has not."""
+
+from datetime import timedelta
+from typing import Any, Final
+
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
+from django.db.models.functions import Now
+
+from exports.access import TenantScope
+from exports.choices import TransportKind
+from exports.models import CreationRequest, DeletionCause, ExportJob, Link, StoredFile
+from exports.queries.attention import MAX_STUCK, is_not_dismissed
+from exports.states import Status
+
+MAX_AGE: Final = timedelta(days=90)
+_INTENDED: Final = (DeletionCause.RECALL, DeletionCause.SUPERSEDED)
+
+
+def find_uncollected(scope: TenantScope) -> QuerySet[Any]:
+    """Return those that were rejected, or whose file is gone unfetched, until they are dismissed or run again.
+
+    Each has its `name`. Any later export of that name to the partner counts as running it again.
+    """
+    is_gone = Q(deleted_at__isnull=False) | Q(expires_at__lte=Now())
+    lost = StoredFile.objects.never_downloaded().filter(is_gone, job_id=OuterRef("id"))
+    named = ExportJob.objects.annotate(
+        name=Subquery(CreationRequest.objects.filter(job_id=OuterRef("id")).values("name"))
+    )
+    later = named.filter(
+        destination=OuterRef("destination"), created_at__gt=OuterRef("created_at"), name=OuterRef("name")
+    )
+    uncollected = named.filter(
+        Q(status=Status.REJECTED) | Exists(lost.exclude(deletion_cause__in=_INTENDED)),
+        ~Exists(later.exclude(status__in=(Status.CANCELED, Status.STOPPED))),
+        is_not_dismissed(),
+        destination__kind__in=[kind for kind in TransportKind if kind.traits.is_collected],
+        destination__is_enabled=True,
+        created_at__gt=Now() - MAX_AGE,
+    )
+    return scope.narrow(uncollected).select_related("destination").order_by("created_at")
+
+
+def is_uncollected(job: ExportJob) -> bool:
+    return job.destination.traits.is_collected and find_uncollected(TenantScope(None)).filter(id=job.id).exists()
+
+
+def find_unmailed(scope: TenantScope) -> QuerySet[Link]:
+    """Return the links of waiting exports whose latest email could not be sent."""
+    links = Link.objects.filter(mail_at__isnull=False, job__status=Status.QUEUED).exclude(problem="")
+    return scope.narrow(links, "job__tenant_id").select_related("job__destination").order_by("id")[:MAX_STUCK]

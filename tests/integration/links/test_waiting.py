@@ -1,0 +1,351 @@
+"""An export waits for its partner: its emails, its deadline, its cancellation, and what then needs attention."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from exports.actions.holds import EndHoldRequest, end_hold
+from exports.choices import HoldCause
+from exports.contracts.versions import read_contract
+from exports.files import sizes
+from exports.models import Destination, ExportJob, ExportRejection, FeedEvent, Hold, Link, PrivacyNotice, StoredFile
+from exports.notifications import watch
+from exports.queries.attention import find_queued_for
+from exports.queue import collection, holds
+from exports.queue.policy import Allow, PolicyHold
+from exports.states import Status
+from tests.support import transitions
+from tests.support.console.pages import EXPORTS, find_link, sign_in_with_all_roles, start_export, submit_form, text_of
+from tests.support.constants import ALIASES
+from tests.support.downloads import expire
+from tests.support.factories import HoldFactory
+from tests.support.links import CONTENT, PIA, LinkShop, pass_time
+from tests.support.privacy import erase, process_requests, suppress
+from tests.support.queries import reload
+from tests.support.recovery import recover
+from tests.support.roles import run_as
+from tests.support.strict_mail import StrictHandler
+from tests.support.waiting import is_waiting_for_advisory_lock, wait_until
+from tests.support.worker import armed
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ATTENTION = "/admin/attention/"
+
+
+class AllowsAll:
+    def evaluate(self, export):
+        return Allow(export.contract_id, read_contract(export.contract_id))
+
+
+class HoldsAll:
+    def evaluate(self, _export):
+        return PolicyHold("Not now.")
+
+
+def use_policy(settings, policy):
+    settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{policy.__name__}")
+
+
+def list_subjects(collector):
+    return [mail["Subject"] for mail in collector.mails if "code" not in mail["Subject"]]
+
+
+def count_open_waits():
+    return Hold.objects.filter(cause=HoldCause.COLLECTION, ended_at=None).count()
+
+
+# Emails
+
+
+def test_link_goes_out_after_the_cancellation_window_with_one_reminder(shop):
+    operator = shop.sign_in_as("Export operators")
+    job = ExportJob.objects.get(
+        id=start_export(operator, destination=shop.destination.id, name="Gala").url.split("/")[-3]
+    )
+    shop.work(job)
+    assert shop.pia.mails == []
+
+    counts = []
+    for hours in (1, 70, 4, 60):
+        pass_time(hours=hours)
+        shop.work(job)
+        counts.append(len(shop.pia.mails))
+
+    assert counts == [1, 1, 2, 2]
+    assert list_subjects(shop.sam) == [
+        "Nordwind has a file for you: Gala",
+        "Reminder: Nordwind has a file for you: Gala",
+    ]
+
+
+def test_nobody_is_reminded_of_a_collected_file(shop, job):
+    shop.pia.come()
+    shop.work(job)
+    Link.objects.update(mail_at=job.created_at)
+
+    shop.work(job)
+
+    assert len(shop.sam.mails) == 1
+
+
+def test_no_reminder_goes_out_during_a_pause(shop, job):
+    HoldFactory.create(destination=shop.destination)
+    pass_time(days=4)
+
+    shop.work(job)
+
+    assert len(shop.sam.mails) == 1
+
+
+def test_email_that_fails_needs_attention_and_is_tried_again(shop, settings, mail_server):
+    ordinary = mail_server.RequestHandlerClass
+    mail_server.RequestHandlerClass = StrictHandler
+    settings.EXPORTS = replace(settings.EXPORTS, public_url="https://spam.example")
+    operator = shop.sign_in_as("Export operators")
+    job = shop.offer()
+
+    page = text_of(operator.get(ATTENTION))
+    assert f"The email to {PIA} was not sent" in page
+    assert "554 5.7.1 Blocked" in page
+    assert str(Link.objects.get(address=PIA).key)[:8] not in page
+
+    mail_server.RequestHandlerClass = ordinary
+    pass_time(minutes=6)
+    shop.work(job)
+
+    assert len(shop.pia.mails) == 1
+    assert "was not sent" not in text_of(operator.get(ATTENTION))
+
+
+def test_file_that_would_be_too_large_gets_no_link(shop, monkeypatch):
+    monkeypatch.setattr(sizes, "MAX_FILE_BYTES", 4)
+    form = f"{EXPORTS}start/?destination={shop.destination.id}"
+    assert "times as large as the limit" in text_of(sign_in_with_all_roles(shop.tenant).get(form))
+
+    job = shop.offer()
+
+    assert (reload(job).status, shop.pia.mails) == (Status.REJECTED, [])
+    assert "times as large as the limit" in ExportRejection.objects.get().reasons[0]
+
+
+# Cancelling
+
+
+def test_cancellation_before_the_code_builds_nothing(shop, job):
+    code = shop.pia.ask_for_code()
+    pass_time(minutes=1)
+
+    assert transitions.cancel(job).outcome == "CanceledWhileQueued"
+    shop.pia.press("confirm", code=code)
+    shop.work(job)
+
+    assert (reload(job).attempt_count, count_open_waits()) == (0, 0)
+    assert "Nordwind has cancelled this file" in shop.pia.read_page()
+
+
+@pytest.mark.parametrize("point", ["claim.before", "authorize.before"])
+def test_cancellation_after_the_code_works_until_authorization(shop, job, point):
+    shop.pia.come()
+
+    with armed(point, lambda: transitions.cancel(job)):
+        shop.work(job)
+
+    assert not StoredFile.objects.exists()
+    assert "has cancelled this file" in shop.pia.read_page()
+
+
+@pytest.mark.parametrize("point", ["authorize.after", "finished.after"])
+def test_recall_refuses_the_download(shop, job, point):
+    shop.pia.come()
+
+    with armed(point, lambda: transitions.cancel(job)):
+        shop.work(job)
+
+    assert (reload(job).status, shop.pia.download()) == (Status.COMPLETED, None)
+    operator = shop.sign_in_as("Export operators")
+    assert "Recalled, never downloaded Nothing was disclosed" in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
+    assert "Print shop" not in text_of(operator.get(ATTENTION))
+
+
+def test_recall_after_a_download_says_that_the_partner_has_it(shop, job):
+    shop.pia.come()
+    shop.work(job)
+    assert shop.pia.download() == CONTENT
+
+    transitions.cancel(job)
+
+    assert shop.pia.download() is None
+    page = text_of(shop.sign_in_as("Export operators").get(f"{EXPORTS}{job.id}/change/"))
+    assert "Too late to cancel: the file was downloaded" in page
+    assert "Ask Print shop not to use appeal.csv" in page
+
+
+# Delays and the deadline
+
+
+def test_code_that_is_entered_while_the_wait_begins_is_not_lost(shop, job, local_worker, monkeypatch):
+    """A new contract makes the export begin its wait again."""
+    code = shop.pia.ask_for_code()
+    shop.change_contract(link_days=5)
+    run_as("worker", holds.run)
+    load = collection.load_collection
+    entering = []
+
+    def load_and_let_her_enter(*arguments):
+        loaded = load(*arguments)
+        if not entering:
+            entering.append(local_worker.call(lambda: shop.pia.press("confirm", code=code), "api"))
+            wait_until(lambda: entering[0].done() or is_waiting_for_advisory_lock())
+        return loaded
+
+    monkeypatch.setattr(collection, "load_collection", load_and_let_her_enter)
+    local_worker.run(job)
+
+    assert (entering[0].result(timeout=20).status_code, count_open_waits()) == (302, 0)
+
+
+@pytest.mark.parametrize("policy", [None, AllowsAll])
+def test_late_start_builds_nothing_and_mails_the_links_again(shop, job, settings, policy):
+    shop.pia.come()
+    pass_time(minutes=16)
+    assert "We will write to you" in shop.pia.read_page()
+    if policy:
+        use_policy(settings, policy)
+
+    shop.work(job)
+    shop.work(job)
+
+    assert (reload(job).attempt_count, count_open_waits()) == (0, 1)
+    assert list_subjects(shop.sam)[1:] == ["You can now collect the file from Nordwind: Spring appeal"]
+    assert "We will write" not in shop.pia.read_page()
+    shop.pia.come()
+    shop.work(job)
+    assert shop.pia.download() == CONTENT
+
+
+def test_links_are_mailed_again_only_once_a_safety_hold_has_ended(settings, mail_server, local_worker):
+    shop = LinkShop(settings, mail_server, local_worker, max_contacts=1)
+    job = shop.offer()
+    shop.pia.come()
+    shop.work(job)
+    recover()
+    pass_time(days=4)
+    shop.work(job)
+    assert len(list_subjects(shop.pia)) == 1
+    assert "We will write to you" in shop.pia.read_page()
+
+    guard = Hold.objects.get(cause=HoldCause.GUARD)
+    run_as("api", end_hold, EndHoldRequest(hold_id=guard.id, ended_by="user:ada", reason="As intended"))
+    shop.work(job)
+
+    assert (len(list_subjects(shop.pia)), StoredFile.objects.count()) == (2, 0)
+    shop.pia.come()
+    shop.work(job)
+    assert shop.pia.download() == CONTENT
+
+
+@pytest.mark.parametrize("policy", [None, AllowsAll, HoldsAll])
+def test_expired_link_rejects_the_export(shop, job, settings, policy):
+    pass_time(days=6, minutes=-5)
+    code = shop.pia.ask_for_code()
+    pass_time(minutes=6)
+    if policy:
+        use_policy(settings, policy)
+
+    shop.pia.press("confirm", code=code)
+    shop.work(job)
+
+    assert (reload(job).status, reload(job).attempt_count) == (Status.REJECTED, 0)
+    assert ExportRejection.objects.get().reasons == [collection.NOT_COLLECTED]
+    assert "This link has expired" in shop.pia.read_page()
+
+
+def test_code_just_before_the_deadline_gets_the_file(shop, job):
+    pass_time(days=6, minutes=-5)
+    shop.pia.come()
+    pass_time(minutes=6)
+
+    shop.work(job)
+
+    assert shop.pia.download() == CONTENT
+    assert "This link has expired" in shop.sam.read_page()
+
+
+@pytest.mark.usefixtures("job")
+def test_disabled_partner_cannot_come_for_the_file(shop):
+    Destination.objects.update(is_enabled=False)
+
+    shop.pia.press("send")
+
+    assert (len(shop.pia.mails), "not available" in shop.pia.read_page()) == (1, True)
+
+
+def test_wait_is_not_late_until_after_its_end(shop, job):
+    pass_time(days=3)
+    run_as("worker", watch.run)
+    assert not find_queued_for(timedelta(minutes=1)).exists()
+    assert not FeedEvent.objects.filter(job_id=job.id).exists()
+    assert "Print shop" not in text_of(shop.sign_in_as("Export operators").get(ATTENTION))
+
+    shop.pia.come()
+    assert not find_queued_for(timedelta(minutes=1)).exists()
+    pass_time(minutes=2)
+    assert find_queued_for(timedelta(minutes=1)).exists()
+
+
+# Afterwards
+
+
+def let_link_expire(shop, job):
+    pass_time(days=7)
+    shop.work(job)
+
+
+def let_file_expire(shop, job):
+    shop.pia.come()
+    shop.work(job)
+    expire(job)
+
+
+def erase_ann(shop, job):
+    shop.pia.come()
+    shop.work(job)
+    erase(shop.tenant, external_id="ann")
+
+
+@pytest.mark.parametrize("lose", [let_link_expire, let_file_expire, erase_ann])
+def test_uncollected_export_needs_attention_until_it_is_run_again(shop, job, lose):
+    operator = shop.sign_in_as("Export operators")
+    lose(shop, job)
+
+    page = operator.get(ATTENTION)
+    assert "Not collected" in text_of(page)
+    form = operator.get(find_link(page, "Run again")).url
+    assert submit_form(operator, form, confirmed="yes").status_code == 302
+
+    assert "Not collected" not in text_of(operator.get(ATTENTION))
+
+
+@pytest.mark.parametrize("lose", [let_link_expire, let_file_expire])
+def test_uncollected_export_can_be_dismissed(shop, job, lose):
+    user = sign_in_with_all_roles(shop.tenant)
+    lose(shop, job)
+
+    assert submit_form(user, f"{EXPORTS}{job.id}/dismiss/", reason="They need none").status_code == 302
+
+    assert "Not collected" not in text_of(user.get(ATTENTION))
+
+
+@pytest.mark.parametrize("is_fetched", [False, True])
+def test_notice_follows_a_recorded_download(shop, job, is_fetched):
+    shop.pia.come()
+    shop.work(job)
+    if is_fetched:
+        shop.pia.download()
+
+    suppress(shop.tenant, external_id="ann")
+    process_requests()
+
+    assert PrivacyNotice.objects.exists() == is_fetched
