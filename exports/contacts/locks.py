@@ -14,7 +14,7 @@ from uuid import UUID
 from django.db import OperationalError, transaction
 from psycopg.errors import LockNotAvailable
 
-from exports.sql import execute
+from exports.sql import execute, lock_by_name
 
 _STORE: Final = "exports.contacts:{}"
 MAX_LOCK_WAIT_SECONDS: Final = 20
@@ -27,12 +27,12 @@ def lock_fields(tenant_id: UUID) -> None:
 
     An import keeps this lock until it ends, so a tenant's imports run one at a time.
     """
-    _lock(f"exports.fields:{tenant_id}")
+    lock_by_name(f"exports.fields:{tenant_id}")
 
 
 def lock_store(tenant_id: UUID) -> None:
     """Lock a tenant's contacts against other writers. An import holds this lock only while saving its changes."""
-    _lock(_STORE.format(tenant_id))
+    lock_by_name(_STORE.format(tenant_id))
 
 
 def share_store(tenant_id: UUID) -> None:
@@ -49,7 +49,7 @@ def try_sharing_store(tenant_id: UUID) -> bool:
 
 def lock_links(tenant_id: UUID) -> None:
     """Lock the links between a tenant's privacy requests and its contacts against other writers."""
-    _lock(name_links_lock(tenant_id))
+    lock_by_name(name_links_lock(tenant_id))
 
 
 def share_links(tenant_id: UUID) -> None:
@@ -63,7 +63,7 @@ def name_links_lock(tenant_id: UUID) -> str:
 
 def lock_names(tenant_id: UUID) -> None:
     """Let nobody else name one of a tenant's lists or partners. Take this before locking a partner's row."""
-    _lock(f"exports.names:{tenant_id}")
+    lock_by_name(f"exports.names:{tenant_id}")
 
 
 def wait_for_lock(
@@ -92,10 +92,6 @@ def wait_for_lock(
 
 def is_lock_timeout(error: Exception) -> bool:
     return isinstance(error, OperationalError) and isinstance(error.__cause__, LockNotAvailable)
-
-
-def _lock(name: str) -> None:
-    execute("SELECT pg_advisory_xact_lock(hashtextextended(%(name)s, 0))", {"name": name})
 
 
 def _share(name: str) -> None:

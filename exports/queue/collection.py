@@ -15,7 +15,7 @@ from exports.contracts.connection import Collectors
 from exports.models import ExportJob, Hold, Link, LinkMail
 from exports.models.base import ClockTimestamp
 from exports.models.links import CODE_LIFETIME
-from exports.sql import execute
+from exports.sql import execute, lock_by_name
 
 NOT_COLLECTED: Final = "Nobody collected the file before its link expired, so it was never built."
 _REASON: Final = "The file is built when the partner comes for it."
@@ -57,7 +57,7 @@ def load_collection(job_id: UUID, collectors: Collectors) -> Collection:
 
 def lock_collection(job_id: UUID) -> None:
     """Serialize an export's codes and the start of its wait. Otherwise a wait could begin just after its code."""
-    execute("SELECT pg_advisory_xact_lock(hashtextextended(%(name)s, 0))", {"name": f"exports.collection:{job_id}"})
+    lock_by_name(f"exports.collection:{job_id}")
 
 
 @transaction.atomic

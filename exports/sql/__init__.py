@@ -56,6 +56,11 @@ def execute(
         return [] if cursor.rownumber is None else cursor.fetchall()
 
 
+def lock_by_name(name: str) -> None:
+    """Take an advisory lock, which lasts until the transaction ends."""
+    execute("SELECT pg_advisory_xact_lock(hashtextextended(%(name)s, 0))", {"name": name})
+
+
 @dataclass(frozen=True, slots=True)
 class Statement:
     name: str

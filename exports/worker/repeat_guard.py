@@ -3,7 +3,7 @@
 from exports.files.recent_files import find_sent_contacts
 from exports.files.sent_contacts import SentContacts
 from exports.models import DeletionCause, StoredFile
-from exports.sql import execute
+from exports.sql import lock_by_name
 from exports.support.failpoints import failpoint
 
 
@@ -13,8 +13,7 @@ def lock_and_check(left_out: SentContacts) -> bool:
     Call this in the transaction that authorizes its delivery. The lock lasts until that commits, so of two exports, the
     second sees the first one's file.
     """
-    name = f"exports.recent-files:{left_out.search.tenant_id}"
-    execute("SELECT pg_advisory_xact_lock(hashtextextended(%(name)s, 0))", {"name": name})
+    lock_by_name(f"exports.recent-files:{left_out.search.tenant_id}")
     current = find_sent_contacts(left_out.search)
     failpoint("authorize.listed")
     if not current.revisions.keys() <= left_out.revisions.keys():
