@@ -4,26 +4,48 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
+from django.core.management import call_command
 
 from exports.actions.holds import EndHoldRequest, end_hold
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
 from exports.files import sizes
-from exports.models import Destination, ExportJob, ExportRejection, FeedEvent, Hold, Link, PrivacyNotice, StoredFile
+from exports.models import (
+    Destination,
+    ExportJob,
+    ExportRejection,
+    FeedEvent,
+    Hold,
+    Link,
+    LinkCode,
+    PrivacyNotice,
+    StoredFile,
+)
 from exports.notifications import watch
+from exports.operations.prometheus import Gauges
 from exports.queries.attention import find_queued_for
 from exports.queue import collection, holds
 from exports.queue.policy import Allow, PolicyHold
 from exports.states import Status
 from tests.support import transitions
-from tests.support.console.pages import EXPORTS, find_link, sign_in_with_all_roles, start_export, submit_form, text_of
+from tests.support.audit import find_violations, run_audit
+from tests.support.console.pages import (
+    EXPORTS,
+    find_link,
+    sign_in_with_all_roles,
+    signed_in,
+    start_export,
+    submit_form,
+    text_of,
+)
 from tests.support.constants import ALIASES
 from tests.support.downloads import expire
-from tests.support.factories import HoldFactory
+from tests.support.factories import HoldFactory, UserFactory
 from tests.support.links import CONTENT, PIA, LinkShop, pass_time
 from tests.support.privacy import erase, process_requests, suppress
 from tests.support.queries import reload
 from tests.support.recovery import recover
+from tests.support.rewinds import REVIEW_URL, finish_review, rewind_database, submit_decisions
 from tests.support.roles import run_as
 from tests.support.strict_mail import StrictHandler
 from tests.support.waiting import is_waiting_for_advisory_lock, wait_until
@@ -287,6 +309,8 @@ def test_wait_is_not_late_until_after_its_end(shop, job):
     run_as("worker", watch.run)
     assert not find_queued_for(timedelta(minutes=1)).exists()
     assert not FeedEvent.objects.filter(job_id=job.id).exists()
+    (oldest,) = (gauge for gauge in Gauges().collect() if gauge.name == "exports_oldest_age_seconds")
+    assert {sample.value for sample in oldest.samples} == {0}
     assert "Print shop" not in text_of(shop.sign_in_as("Export operators").get(ATTENTION))
 
     shop.pia.come()
@@ -349,3 +373,34 @@ def test_notice_follows_a_recorded_download(shop, job, is_fetched):
     process_requests()
 
     assert PrivacyNotice.objects.exists() == is_fetched
+
+
+def test_review_after_a_restore_says_to_ask_the_partner_and_can_end_the_link(shop, job):
+    owner = signed_in(UserFactory.create(is_superuser=True))
+    rewind_database()
+    run_as("acknowledger", call_command, "poll_partners", "--once")
+    shop.pia.come()
+    shop.work(job)
+    assert reload(job).attempt_count == 0
+
+    assert "Ask the partner which files it has collected" in text_of(owner.get(REVIEW_URL))
+    submit_decisions(owner, {job.id: "drop"})
+    assert finish_review(owner).status_code == 302
+
+    assert "has cancelled this file" in shop.pia.read_page()
+
+
+def test_audit_finds_a_build_and_a_download_without_a_code(settings, mail_server, local_worker):
+    shop = LinkShop(settings, mail_server, local_worker)
+    job = shop.offer()
+    shop.pia.come()
+    shop.work(job)
+    shop.pia.download()
+    assert find_violations() == []
+
+    LinkCode.objects.update(used_at=None)
+
+    assert {finding.rule.name for finding in run_audit() if finding.rule.is_violation} == {
+        "download_export_invalid",
+        "download_not_allowed",
+    }
