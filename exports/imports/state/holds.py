@@ -19,6 +19,7 @@ from django.db.models import Q
 
 from exports.import_settings import ImportSettings
 from exports.imports.feeds.filters import includes
+from exports.imports.feeds.rivals import may_lack_opt_outs
 from exports.imports.state import sync_files
 from exports.models import (
     ContactImport,
@@ -30,8 +31,7 @@ from exports.models import (
     Sync,
     SyncFile,
 )
-from exports.models.import_fields import RiskKind
-from exports.models.imports import IS_UNCONFIRMED, ContactImportQuerySet, Resolution
+from exports.models.imports import IS_UNCONFIRMED, NEEDS_DECISION, ContactImportQuerySet, Resolution
 from exports.models.syncs import OPEN_FILE_STATES, SyncFileQuerySet
 from exports.purposes import ALL_PURPOSES
 
@@ -45,8 +45,6 @@ _BRINGS_DATA: Final = ~Q(source=ImportSource.FIELD) & (
 
 A filter may well take no row.
 """
-_IS_OTHER_SOURCE: Final = IS_UNCONFIRMED & Q(mode=ImportMode.MERGE, risks__contains=[{"kind": RiskKind.SHARED_FIELD}])
-"""Matches a merge that waits to start a feed beside the one that fills its fields, whose files lack its opt-outs."""
 
 
 def end_covered(record: ContactImport) -> None:
@@ -55,11 +53,12 @@ def end_covered(record: ContactImport) -> None:
         _end_for_files(_find_replaced(record.file))
         if not _replaces_list(record):  # Only a file that replaces a list covers the imports of other sources.
             return
-    if ContactImport.objects.filter(_BRINGS_DATA, id=record.id).exists():
+    if completed := ContactImport.objects.filter(_BRINGS_DATA, id=record.id).first():
         covered = _find_covered(record)
         # Without this lock, recovery could fail one of them now, and neither transaction would see the other's result.
         list(covered.filter(status=ImportStatus.RUNNING).select_for_update(no_key=True).values("id"))
-        _end_for_imports(covered)
+        spared = [each.id for each in covered.filter(NEEDS_DECISION) if may_lack_opt_outs(completed, each)]
+        _end_for_imports(covered.exclude(id__in=spared))
 
 
 def fail_interrupted(record: ContactImport) -> None:
@@ -72,7 +71,7 @@ def fail_interrupted(record: ContactImport) -> None:
         _BRINGS_DATA, status=ImportStatus.COMPLETED, sync=None, created_at__gt=record.created_at
     )
     detail = "The importing process stopped unexpectedly."
-    if any(_find_covered(later).contains(record) for later in completed_since):
+    if any(_find_covered(later).contains(record) and not may_lack_opt_outs(later, record) for later in completed_since):
         interrupted.finish(ImportStatus.FAILED, detail=f"{detail} A later import has made up for it.")
         _end_for_imports(interrupted)
     else:
@@ -159,7 +158,7 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
         is_covered = Q(file__in=_find_replaced(record.file))
     if _replaces_list(record):
         is_covered |= ~is_same_source & has_no_newer_data
-    return earlier.filter(is_covered).exclude(_IS_OTHER_SOURCE)
+    return earlier.filter(is_covered)
 
 
 def _says_all_of(later: ImportSettings, earlier: ImportSettings) -> bool:

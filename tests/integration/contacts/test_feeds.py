@@ -6,11 +6,11 @@ import pytest
 from django.core.management import CommandError
 
 from config.dev.partner import PartnerAccount
-from exports.models import AuditEntry, ContactField, ContactImport, Feed, ImportStatus
+from exports.models import AuditEntry, ClientScope, ContactField, ContactImport, Feed, ImportStatus
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, read_values
-from tests.support.factories import ListFactory
+from tests.support.factories import ApiTestClientFactory, ListFactory
 from tests.support.feeds import (
     change_mapping,
     confirm,
@@ -21,6 +21,7 @@ from tests.support.feeds import (
     rebuild_feeds,
     receive,
     run_command,
+    run_latest,
     upload,
 )
 from tests.support.letter_shop import LetterShop
@@ -32,6 +33,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 HEADER = "external_id,company,Do not mail,Born"
 ONE_ROW = lines(HEADER, "9,Corrected,No,03/04/1991")
 WEB_SHOP = lines("external_id,Orders,Do not mail", "5,7,No")
+DEATHS = lines("id,Do not mail", "5,Yes")
 PEOPLE = 20
 JSON_LINES = "application/x-ndjson"
 
@@ -200,13 +202,95 @@ def test_files_that_waited_for_the_same_new_feed_share_it(shop: LetterShop, coll
 
 
 def test_full_import_does_not_supersede_another_sources_first_file(shop: LetterShop, colleague: RoleClient) -> None:
-    deaths = run_command(shop, lines("id,Do not mail", "5,Yes"))
+    deaths = run_command(shop, DEATHS)
     run_command(shop, write_crm_file(), "--full")
 
     deaths.refresh_from_db()
     confirm(colleague, deaths)
 
     assert find_left_out(shop) == {0, 5}
+
+
+@pytest.mark.parametrize(
+    ("content", "arguments"),
+    [
+        (lines("id,Do not mail", *(f"{number},Yes" for number in range(PEOPLE))), []),
+        (DEATHS + "5,No\n", []),
+        (lines("id,Flag 7", "5,Yes"), []),
+        (lines("id,DNC", "5,Yes"), []),
+        ("\n", []),
+        ("\n", ["--feed=Second bureau"]),
+    ],
+    ids=["waiting", "failed", "renamed column", "question", "unreadable", "unreadable first file"],
+)
+def test_full_import_does_not_supersede_another_feeds_opt_outs(
+    shop: LetterShop, content: str, arguments: list[str]
+) -> None:
+    run_command(shop, write_crm_file(), "--full")
+    run_command(shop, DEATHS, "--confirm")
+    deaths = run_command(shop, content, *arguments)
+    assert deaths.holds_exports
+
+    assert list_kinds(run_command(shop, write_crm_file(), "--full")) == []
+
+    assert ContactImport.objects.get(holds_exports=True) == deaths
+
+
+@pytest.mark.parametrize(
+    ("content", "arguments"),
+    [
+        (write_crm_file(*range(PEOPLE)), []),
+        (ONE_ROW + "9,Other,Yes,03/04/1991\n", []),
+        ("\n", []),
+        ("<html>Bad gateway</html>", []),
+        ("\n", ["--feed=crm"]),
+        (lines("id,city", "5,Ulm", "5,Bonn"), []),
+        (lines("id,company", *(f"{number}," for number in range(PEOPLE))), []),
+        (write_crm_file(header=HEADER.replace("Do not mail", "Flag 7")), ["--full"]),
+    ],
+    ids=["waiting", "failed", "empty", "no table", "named", "other feed", "new feed", "full file of a new feed"],
+)
+def test_full_import_supersedes_its_own_feeds_files_and_those_without_opt_outs(
+    shop: LetterShop, content: str, arguments: list[str]
+) -> None:
+    run_command(shop, write_crm_file(), "--full")
+    run_command(shop, lines("id,city", "5,Ulm"))
+    assert run_command(shop, content, *arguments).holds_exports
+
+    run_command(shop, write_crm_file(), "--full")
+
+    assert find_left_out(shop) == {0}
+
+
+def test_full_import_supersedes_a_narrow_merge_that_names_its_feed(shop: LetterShop) -> None:
+    changes = lines("external_id,Do not mail", "5,Yes")
+    assert list_kinds(run_command(shop, changes, "--feed=crm")) == []
+    assert run_command(shop, changes + "5,No\n", "--feed=crm").holds_exports
+
+    run_command(shop, write_crm_file(5), "--feed=crm", "--full")
+
+    assert find_left_out(shop) == {0, 5}
+
+
+def test_full_import_supersedes_an_unreadable_merge_after_its_columns_have_changed(shop: LetterShop) -> None:
+    run_command(shop, write_crm_file(), "--full")
+    renamed = write_crm_file(header=HEADER.replace("Do not mail", "do_not_mail"))
+    assert run_command(shop, renamed, "--full", "--confirm").feed != get_crm()
+    assert run_command(shop, "\n").holds_exports
+
+    run_command(shop, renamed, "--full")
+
+    assert find_left_out(shop) == {0}
+
+
+def test_full_import_does_not_supersede_another_clients_unreadable_file(shop: LetterShop) -> None:
+    bureau = ApiTestClientFactory.create(tenants=[shop.tenant], scopes=[ClientScope.IMPORT])
+    RoleClient().post("/api/v1/imports/", "Deaths\nMany\n", "text/csv", headers=bureau.headers)
+    deaths = run_latest()
+
+    assert list_kinds(post(shop, write_crm_file(), mode="full")) == []
+
+    assert ContactImport.objects.get(holds_exports=True) == deaths
 
 
 def test_renamed_opt_out_waits_although_its_first_rows_are_empty(shop: LetterShop) -> None:
