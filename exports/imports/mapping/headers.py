@@ -8,6 +8,7 @@ from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contacts.normalization import (
     fold,
 )
+from exports.contacts.ownership import names_someone_else
 from exports.contacts.values import ARRAY_SUFFIX
 from exports.import_settings import (
     ImportSettings,
@@ -17,9 +18,15 @@ from exports.imports.reading.headers import recognize_headers
 from exports.models import ContactField
 
 
+def _recognize_own(header: Sequence[str]) -> dict[str, list[str]]:
+    """Recognize the columns that are about the contact, unlike "Parent zip"."""
+    # Like a phone number, a name or an address is always somebody's, so any word for another person counts.
+    return recognize_headers([name for name in header if not names_someone_else(name, FieldType.PHONE)])
+
+
 def suggest_roles(header: Sequence[str]) -> dict[str, FieldRole]:
     """Return the role of each column whose name suggests one. Several can have the same, best first."""
-    recognized = recognize_headers(header)
+    recognized = _recognize_own(header)
     return {name: role for role in FieldRole for name in recognized[role]}
 
 
@@ -66,7 +73,7 @@ def _match_fields(
                 columns[name] = key
                 break
 
-    recognized = recognize_headers(header)
+    recognized = _recognize_own(header)
     for key, field in fields.items():
         if key == EXTERNAL_ID or key in mapped.values():
             continue

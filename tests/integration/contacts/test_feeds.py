@@ -293,6 +293,17 @@ def test_full_import_does_not_supersede_another_clients_unreadable_file(shop: Le
     assert ContactImport.objects.get(holds_exports=True) == deaths
 
 
+@pytest.mark.parametrize("header", ["Parent address,Parent zip", "Father's street,Father's zip"])
+def test_someone_elses_address_is_the_contacts_own_only_in_a_feed_that_maps_it(shop: LetterShop, header: str) -> None:
+    content = lines(f"id,{header}", "5,12 Mill Road,06457")
+    street = header.partition(",")[0]
+    assert run_command(shop, content, "--feed=New").settings.columns == {}
+
+    run_command(shop, content, "--feed=Old", f"--map={street}=street")
+
+    assert run_command(shop, content, "--feed=Old").settings.columns == {street: "street"}
+
+
 def test_renamed_opt_out_waits_although_its_first_rows_are_empty(shop: LetterShop) -> None:
     run_command(shop, lines("id,city,Do not mail", "5,Ulm,"), "--confirm")
 
