@@ -11,7 +11,7 @@ from exports.sql import execute
 RECORDS_EXPIRED: Final = "It is no longer recorded whom one of the partners got in that period. Enter fewer days."
 
 _FILES: Final = """
-SELECT j.id, j.attempt_id, f.revision, is_unfetched,
+SELECT j.id, j.attempt_id, is_unfetched,
        CASE WHEN is_unfetched THEN exports_is_objected_to(j.tenant_id, j.attempt_id) END,
        f.rows = 0 OR EXISTS (SELECT FROM exported_contacts WHERE attempt_id = j.attempt_id)
 FROM export_jobs j
@@ -26,19 +26,18 @@ WHERE j.tenant_id = %(tenant_id)s AND j.destination_id = ANY (%(partners)s::uuid
   AND f.counts ->> 'added' IS NULL
   AND NOT EXISTS (SELECT FROM recalls WHERE job_id = j.id AND state = 'Asked')
   AND NOT (is_unfetched AND (stored.deleted_at IS NOT NULL OR stored.expires_at <= clock_timestamp()))
-ORDER BY j.delivery_authorized_at
 """
 
 
 def find_sent_contacts(search: FileSearch) -> SentContacts:
     """Raise SelectionError if the record of a file that counts has expired."""
-    revisions = {}
+    attempt_ids = set()
     blocked_ids = []
-    for job_id, attempt_id, revision, is_unfetched, is_objected_to, is_recorded in execute(_FILES, search._asdict()):
+    for job_id, attempt_id, is_unfetched, is_objected_to, is_recorded in execute(_FILES, search._asdict()):
         if is_unfetched and (is_objected_to or has_new_opt_outs(ExportJob.objects.get(id=job_id))):
             blocked_ids.append(job_id)
         elif is_recorded:
-            revisions[attempt_id] = revision
+            attempt_ids.add(attempt_id)
         else:  # Its own contract version kept records for fewer days than today's does.
             raise SelectionError(RECORDS_EXPIRED)
-    return SentContacts(search, revisions, blocked_ids)
+    return SentContacts(search, frozenset(attempt_ids), blocked_ids)

@@ -1,7 +1,7 @@
 """Translates "not sent recently" to SQL, given the files that count."""
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
@@ -15,17 +15,11 @@ from exports.files.conditions import Fields, compose_field_key, compose_merge_co
 from exports.files.contact_set import PART_SIZE
 from exports.models import ExportedContacts
 
-# A file that was built before an ID passed to someone else had its earlier holder. That is rare, so only then are the
-# files asked one by one. The planner takes "= 1" for a rare match, and so always hashes a subquery of these contacts.
+# `first_revision` is ignored: a new name at a new address may be a marriage, and nobody may be sent twice.
+# The planner takes "= 1" for a rare match, and so always hashes a subquery of these contacts.
 _WAS_SENT: Final = sql.SQL("""
-CASE WHEN contact.first_revision = 0
-     THEN coalesce(get_bit({members}, (array_position({parts}::int[], (contact.id >> 16)::int) - 1) * 65536
-                                      + (contact.id & 65535)), 0)
-     ELSE EXISTS (SELECT FROM unnest({attempts}::uuid[], {revisions}::bigint[]) file (attempt_id, revision),
-                  LATERAL (SELECT members FROM exported_contacts
-                           WHERE (part, attempt_id) = ((contact.id >> 16)::int, file.attempt_id) OFFSET 0) bitmap
-                  WHERE file.revision >= contact.first_revision AND get_bit(members, contact.id & 65535) = 1)::int
-END = 1""")
+coalesce(get_bit({members}, (array_position({parts}::int[], (contact.id >> 16)::int) - 1) * 65536
+                            + (contact.id & 65535)), 0) = 1""")
 # Deleted contacts count too: a CRM may have merged the one that was sent into another of its household.
 _OF_SENT: Final = sql.SQL("FROM contacts contact WHERE contact.tenant_id = {} AND {} AND {} IS NOT NULL")
 _SHARES_KEY: Final = sql.SQL("coalesce({own_key} IN (SELECT {key} {of_sent}), false)")
@@ -51,17 +45,17 @@ class SentContacts:
     """The contacts of some earlier files.
 
     Attributes:
-        revisions: The revision of the contacts from which each file was built, by the ID of its attempt.
+        attempt_ids: The attempts that sent the files that count.
         blocked_ids: The exports that do not count only because an objection or an opt-out blocks their download.
     """
 
     search: FileSearch
-    revisions: Mapping[UUID, int]
+    attempt_ids: frozenset[UUID]
     blocked_ids: Sequence[UUID]
 
     def compose_passes(self, rule: OneRowPer | None, fields: Fields) -> sql.Composable:
         """Return whether `contact` was in none of the files, and nor was anyone with whom `rule` would merge it."""
-        if not self.revisions:
+        if not self.attempt_ids:
             return sql.SQL("true")
         if rule is None:
             return sql.SQL("NOT ({})").format(self._was_sent)
@@ -78,12 +72,10 @@ class SentContacts:
     @cached_property
     def _was_sent(self) -> sql.Composed:
         union: dict[int, int] = defaultdict(int)
-        bitmaps = ExportedContacts.objects.filter(attempt_id__in=self.revisions)
+        bitmaps = ExportedContacts.objects.filter(attempt_id__in=self.attempt_ids)
         for part, members in bitmaps.values_list("part", "members").iterator(chunk_size=500):
             union[part] |= int.from_bytes(members)
         return _WAS_SENT.format(
             parts=list(union),
             members=b"".join(bits.to_bytes(PART_SIZE // 8) for bits in union.values()),
-            attempts=list(self.revisions),
-            revisions=list(self.revisions.values()),
         )

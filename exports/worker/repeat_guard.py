@@ -16,7 +16,7 @@ def lock_and_check(left_out: SentContacts) -> bool:
     lock_by_name(f"exports.recent-files:{left_out.search.tenant_id}")
     current = find_sent_contacts(left_out.search)
     failpoint("authorize.listed")
-    if not current.revisions.keys() <= left_out.revisions.keys():
+    if not current.attempt_ids <= left_out.attempt_ids:
         return False
     if not current.blocked_ids:
         return True

@@ -138,12 +138,11 @@ def test_replacement_has_its_originals_people(charity, local_worker):
     assert sorted(charity.receive(replacement) + others) == WITHOUT_ANN
 
 
-def test_new_holder_of_an_id_was_not_sent(charity):
+def test_recipient_who_has_married_and_moved_stays_out(charity):
     send_ann(charity)
-    charity.load(SUPPORTERS.replace("Ann,Adler,Weg 1", "Eva,Ernst,Weg 9"))
+    charity.load(SUPPORTERS.replace("Ann,Adler,Weg 1", "Ann,Ernst,Weg 9"))
 
-    assert charity.send(external_ids=["ann", "bob"], **charity.not_sent()) == ["ann", "bob"]
-    assert charity.send(**charity.not_sent()) == ["cy", "dee", "max"]
+    assert charity.send(**charity.not_sent()) == WITHOUT_ANN
 
 
 def test_expired_record_fails_the_export(charity):

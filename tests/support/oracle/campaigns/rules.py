@@ -160,8 +160,8 @@ class Contacts(NamedTuple):
 def find_audience(campaign: Campaign, terms: Terms, contacts: Contacts, standings: Mapping[File, Standing]) -> Audience:
     live, latest, excluded = contacts
     rows = [record for file, standing in standings.items() if standing in COUNTING for record in file.records]
-    # A recipient belongs to the group of her latest record. Once her ID is someone else's, she has none.
-    recipients = {latest[each.id] for each in rows if latest[each.id].person is each.person}
+    # A recipient belongs to the group of the latest record with her ID, even if that is someone else's.
+    recipients = {latest[each.id] for each in rows}
 
     ungrouped = replace(terms, one_row_per=None), replace(campaign.mailing, one_row_per=None)
     eligible = select(live, excluded, {}, *ungrouped).matching

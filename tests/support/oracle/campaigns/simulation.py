@@ -49,7 +49,7 @@ class Charity:
         self.counts = counts
         crm = Crm(rng, _draw_habits(rng))
         self.store = Store(product, crm, rng, log, counts)
-        # No record changes its name, so that an ID either stays with its person or plainly passes to another.
+        # No record changes its name, so that every objection has a certain match.
         self.events = [
             *(crm.edit, crm.move, crm.add_relative, crm.duplicate, crm.delete, crm.restore),
             *(crm.merge, crm.merge_into_existing, crm.renumber, crm.reuse_id),
