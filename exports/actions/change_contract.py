@@ -359,7 +359,7 @@ def _activate(confirmed: ContractDecision, *, is_first: bool) -> None:
     All later attempts use this version.
     """
     destination = confirmed.contract.destination
-    if is_first:
+    if is_first or destination.traits.is_collected:  # An address that it adds needs its links.
         request_wake_ups(destination.id)
     # The connection error occurred under the previous version, so the new one is tried immediately.
     Hold.objects.filter(destination=destination, cause=HoldCause.UNREACHABLE, ended_at=None).update(

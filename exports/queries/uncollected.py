@@ -4,7 +4,7 @@ from datetime import timedelta
 from typing import Any, Final
 
 from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
-from django.db.models.functions import Now
+from django.db.models.functions import JSONArray, Now
 
 from exports.access import TenantScope
 from exports.choices import TransportKind
@@ -13,24 +13,24 @@ from exports.queries.attention import MAX_STUCK, is_not_dismissed
 from exports.states import Status
 
 MAX_AGE: Final = timedelta(days=90)
-_INTENDED: Final = (DeletionCause.RECALL, DeletionCause.SUPERSEDED)
 
 
 def find_uncollected(scope: TenantScope) -> QuerySet[Any]:
     """Return those that were rejected, or whose file is gone unfetched, until they are dismissed or run again.
 
-    Each has its `name`. Any later export of that name to the partner counts as running it again.
+    Each has its `name`. A later export to the partner with that name and selection counts as running it again.
     """
     is_gone = Q(deleted_at__isnull=False) | Q(expires_at__lte=Now())
     lost = StoredFile.objects.never_downloaded().filter(is_gone, job_id=OuterRef("id"))
-    named = ExportJob.objects.annotate(
-        name=Subquery(CreationRequest.objects.filter(job_id=OuterRef("id")).values("name"))
+    request = CreationRequest.objects.filter(job_id=OuterRef("id"))
+    named = ExportJob.objects.annotate(name=Subquery(request.values("name"))).alias(
+        mailing=Subquery(request.values(terms=JSONArray("name", "selection__rules", "selection__numbers")))
     )
     later = named.filter(
-        destination=OuterRef("destination"), created_at__gt=OuterRef("created_at"), name=OuterRef("name")
+        destination=OuterRef("destination"), created_at__gt=OuterRef("created_at"), mailing=OuterRef("mailing")
     )
     uncollected = named.filter(
-        Q(status=Status.REJECTED) | Exists(lost.exclude(deletion_cause__in=_INTENDED)),
+        Q(status=Status.REJECTED) | Exists(lost.exclude(deletion_cause=DeletionCause.RECALL)),
         ~Exists(later.exclude(status__in=(Status.CANCELED, Status.STOPPED))),
         is_not_dismissed(),
         destination__kind__in=[kind for kind in TransportKind if kind.traits.is_collected],

@@ -17,7 +17,7 @@ from exports.models.base import ClockTimestamp
 from exports.models.links import CODE_LIFETIME
 from exports.sql import execute, lock_by_name
 
-NOT_COLLECTED: Final = "Nobody collected the file before its link expired, so it was never built."
+NOT_COLLECTED: Final = "Its link expired before a file was collected."
 _REASON: Final = "The file is built when the partner comes for it."
 
 _COLLECTION: Final = """

@@ -139,7 +139,7 @@ def decide(export: ExportForPolicy, selection: Selection | None) -> Decision:
     """
     if export.is_delayed:
         return PolicyHold("Waiting for its start time.", export.delayed_until)
-    if _has_link_expired(export):
+    if has_link_expired(export):
         return Reject((NOT_COLLECTED,))
     decision = get_policy().evaluate(export)
     if isinstance(decision, Allow) and (conflict := _find_conflict(export, selection, decision.contract)):
@@ -147,7 +147,7 @@ def decide(export: ExportForPolicy, selection: Selection | None) -> Decision:
     return decision
 
 
-def _has_link_expired(export: ExportForPolicy) -> bool:
+def has_link_expired(export: ExportForPolicy) -> bool:
     contract = read_contract(export.contract_id)
     if contract is None or not contract.connection.kind.traits.is_collected:
         return False

@@ -1,7 +1,8 @@
 """Decides about an export that is allowed to start, but whose partner must first come for it."""
 
-from django.db import transaction
+from django.db import OperationalError, transaction
 
+from exports.database.lost_response import Failure, classify_failure
 from exports.database.sessions import waiting_longer
 from exports.errors import SelectionError
 from exports.files.names import find_file_time
@@ -30,10 +31,14 @@ def _foresee_failure(export: ExportForPolicy, selection: Selection | None, allow
     job = export.job
     contract = allowed.contract.with_values(export.column_values)
     day = find_file_time(job, contract, export).date()
-    with waiting_longer(MAX_COUNT_SECONDS), transaction.atomic():
-        execute("SELECT set_config('statement_timeout', %(limit)s, true)", {"limit": f"{MAX_COUNT_SECONDS}s"})
-        try:
+    try:
+        with waiting_longer(MAX_COUNT_SECONDS), transaction.atomic():
+            execute("SELECT set_config('statement_timeout', %(limit)s, true)", {"limit": f"{MAX_COUNT_SECONDS}s"})
             query = load_query(job.tenant_id, contract, selection, day=day, delivery_key=job.delivery_key)
             return find_size_problem(query, query.count())
-        except SelectionError as error:
-            return str(error)
+    except SelectionError as error:
+        return str(error)
+    except OperationalError as error:
+        if classify_failure(error) is not Failure.NOT_APPLIED:
+            raise
+        return ""  # It took too long, and would do so at each wake-up. The build has more time.

@@ -32,6 +32,7 @@ from exports.models.for_policy import ExportForPolicy, find_for_policy
 from exports.queries.findings import find_unaccepted_findings
 from exports.queries.mailings import find_possible_deliveries, load_mailing
 from exports.queue.holds import MAINTENANCE, MAX_HOLDS_PER_RUN, hold_for_review
+from exports.queue.policy import has_link_expired
 from exports.sql import execute
 from exports.states import TERMINAL
 
@@ -68,6 +69,9 @@ def _update_or_end_hold(hold: Hold) -> None:
     job = export.job
     if job.status in TERMINAL or job.version != hold.version:
         _end(hold, "The export was cancelled or changed.")
+        return
+    if has_link_expired(export):
+        _end(hold, "Its link has expired.")  # The next wake-up rejects it.
         return
     if hold.manual_reason:
         if hold.manual_reason != OVERTAKEN or _is_overtaken(job, hold):

@@ -8,15 +8,17 @@ from typing import Any
 from django.db.models import F
 
 from config.dev.demo.receivers import MailServer
+from exports.actions.change_contract import ApprovalResult
 from exports.contacts.store import save_contacts
 from exports.models import ClientScope, ExportJob, Hold, Link, LinkCode
 from exports.queue import holds
 from exports.transports.link import mailing
 from tests.support.console.pages import sign_in_as, text_of
+from tests.support.contracts import approve, change_terms, propose
 from tests.support.downloads import read_body
-from tests.support.factories import ApiTestClientFactory, ContractFactory, DestinationFactory, TenantFactory
+from tests.support.factories import ApiTestClientFactory, DestinationFactory, TenantFactory
 from tests.support.letter_shop import ANN_AND_BOB
-from tests.support.queries import get_export
+from tests.support.queries import get_export, get_terms
 from tests.support.roles import RoleClient, run_as
 from tests.support.worker import LocalWorker
 
@@ -82,11 +84,11 @@ class LinkShop:
 
     def __init__(self, settings: Any, mail_server: MailServer, worker: LocalWorker, **terms: Any) -> None:
         settings.EXPORTS = replace(settings.EXPORTS, public_url=PUBLIC_URL)
-        self.terms = {"columns": ["external_id"], "file_name": "appeal.csv", "addresses": f"{PIA}, {SAM}"} | terms
+        terms = {"columns": ["external_id"], "file_name": "appeal.csv", "addresses": f"{PIA}, {SAM}"} | terms
         self.worker = worker
         self.tenant = TenantFactory.create(name="Nordwind")
         self.destination = DestinationFactory.create(
-            tenant=self.tenant, name="Print shop", kind="link", approved=True, terms=self.terms
+            tenant=self.tenant, name="Print shop", kind="link", approved=True, terms=terms
         )
         self.crm = ApiTestClientFactory.create(tenants=[self.tenant], scopes=ClientScope.values)
         self.pia, self.sam = Collector(mail_server, PIA), Collector(mail_server, SAM)
@@ -96,12 +98,12 @@ class LinkShop:
         return sign_in_as(role, self.tenant, **values)
 
     def change_contract(self, **changes: Any) -> None:
-        ContractFactory.create(destination=self.destination, terms=self.terms | changes, active=True)
-        holds.request_wake_ups(self.destination.id)
+        version = propose(self.destination, contract=change_terms(get_terms(self.destination), **changes))
+        assert approve(version) is ApprovalResult.RECORDED
 
-    def offer(self, name: str = "Spring appeal") -> ExportJob:
+    def offer(self, name: str = "Spring appeal", **body: Any) -> ExportJob:
         """Request an export over REST, and let its links be mailed."""
-        response = self.crm.post({"destination_id": str(self.destination.id), "name": name})
+        response = self.crm.post({"destination_id": str(self.destination.id), "name": name, **body})
         assert response.status_code == 201, response.content
         job = get_export(response.json()["id"])
         self.work(job)

@@ -25,7 +25,7 @@ def list_link_problems(request: HttpRequest, scope: TenantScope) -> Iterator[Att
 
     for job in find_uncollected(scope)[:MAX_STUCK]:
         fate = (
-            "was rejected, so no file was built" if job.status == Status.REJECTED else "had a file that nobody fetched"
+            "was rejected, so there was no file" if job.status == Status.REJECTED else "had a file that nobody fetched"
         )
         summary = f"“{job.name}” {fate}." if job.name else f"An export {fate}."
         step = (

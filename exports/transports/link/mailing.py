@@ -45,7 +45,7 @@ def _send(link: Link) -> dict[str, Any]:
     if contract is None or job.status in TERMINAL or link.address not in contract.connection.collectors.addresses:
         return {"mail_at": None, "problem": ""}
     causes = {hold.cause for hold in list_holds([job]).get(job.id, ())} - {HoldCause.FULL}
-    if causes != {HoldCause.COLLECTION}:
+    if causes != {HoldCause.COLLECTION} or not (job.destination.is_enabled and job.tenant.is_active):
         return {}  # The file could not be collected now, or is being collected.
     if problem := find_missing_setting():
         return {"problem": problem}

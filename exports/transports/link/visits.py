@@ -3,7 +3,7 @@
 from enum import StrEnum, auto
 
 from exports.contracts.contract import Contract
-from exports.models import Link
+from exports.models import DeletionCause, Link, StoredFile
 from exports.queue.collection import load_collection
 from exports.states import TERMINAL, Status
 from exports.transports.stored.downloading import Access, check_file
@@ -42,5 +42,7 @@ def find_stage(link: Link, contract: Contract, *, has_entered_code: bool) -> Sta
 
 
 def _find_file_stage(link: Link) -> Stage:
+    if StoredFile.objects.filter(job=link.job, deletion_cause=DeletionCause.RECALL).exists():
+        return Stage.CANCELLED
     stages = {Access.ALLOWED: Stage.READY, Access.HELD: Stage.PAUSED, Access.EXPIRED: Stage.EXPIRED}
     return stages.get(check_file(link.job), Stage.UNAVAILABLE)

@@ -89,7 +89,9 @@ def without_checks(*starts: str) -> Iterator[None]:
 
 
 def without_lock() -> AbstractContextManager[Any]:
-    return patch.object(downloading, "_RECORD", downloading._RECORD.replace("pg_advisory_xact_lock_shared", "abs"))
+    # An erasure deletes the file, so either lock would make it wait.
+    unlocked = downloading._RECORD.replace("pg_advisory_xact_lock_shared", "abs").replace("FOR SHARE OF f", "")
+    return patch.object(downloading, "_RECORD", unlocked)
 
 
 def guarded_or(mutation: Mutation) -> pytest.MarkDecorator:

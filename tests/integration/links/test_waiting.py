@@ -5,13 +5,16 @@ from datetime import timedelta
 
 import pytest
 from django.core.management import call_command
+from django.db import connections
 
 from exports.actions.holds import EndHoldRequest, end_hold
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
 from exports.files import sizes
+from exports.files.source import ContactQuery
 from exports.models import (
     Destination,
+    Download,
     ExportJob,
     ExportRejection,
     FeedEvent,
@@ -26,7 +29,10 @@ from exports.operations.prometheus import Gauges
 from exports.queries.attention import find_queued_for
 from exports.queue import collection, holds
 from exports.queue.policy import Allow, PolicyHold
+from exports.sql import execute
 from exports.states import Status
+from exports.transports.stored import downloading
+from exports.worker import link_offers, rechecks
 from tests.support import transitions
 from tests.support.audit import find_violations, run_audit
 from tests.support.console.pages import (
@@ -112,8 +118,12 @@ def test_nobody_is_reminded_of_a_collected_file(shop, job):
     assert len(shop.sam.mails) == 1
 
 
-def test_no_reminder_goes_out_during_a_pause(shop, job):
-    HoldFactory.create(destination=shop.destination)
+@pytest.mark.parametrize("is_disabled", [False, True])
+def test_no_reminder_goes_out_during_a_pause(shop, job, is_disabled):
+    if is_disabled:
+        Destination.objects.update(is_enabled=False)
+    else:
+        HoldFactory.create(destination=shop.destination)
     pass_time(days=4)
 
     shop.work(job)
@@ -152,6 +162,15 @@ def test_file_that_would_be_too_large_gets_no_link(shop, monkeypatch):
     assert "times as large as the limit" in ExportRejection.objects.get().reasons[0]
 
 
+def test_link_goes_out_although_the_rows_cannot_be_counted_in_time(shop, monkeypatch):
+    monkeypatch.setattr(link_offers, "MAX_COUNT_SECONDS", 0.2)
+    monkeypatch.setattr(ContactQuery, "count", lambda _: execute("SELECT pg_sleep(10)"))
+
+    shop.offer()
+
+    assert len(shop.pia.mails) == 1
+
+
 # Cancelling
 
 
@@ -186,9 +205,31 @@ def test_recall_refuses_the_download(shop, job, point):
         shop.work(job)
 
     assert (reload(job).status, shop.pia.download()) == (Status.COMPLETED, None)
+    assert "has cancelled this file" in shop.pia.read_page()
     operator = shop.sign_in_as("Export operators")
     assert "Recalled, never downloaded Nothing was disclosed" in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
     assert "Print shop" not in text_of(operator.get(ATTENTION))
+
+
+def test_recall_waits_for_a_download_that_has_passed_its_checks(shop, job, local_worker, monkeypatch):
+    shop.pia.come()
+    shop.work(job)
+    seen = []
+
+    def cancel_and_look():
+        transitions.cancel(job)
+        return Download.objects.exists()
+
+    def cancel_during_the_download(_job):
+        if connections["api"].in_atomic_block:
+            seen.append(local_worker.call(cancel_and_look, "api"))
+            wait_until(lambda: seen[0].done() or execute("SELECT FROM pg_locks WHERE NOT granted") != [])
+        return False
+
+    monkeypatch.setattr(downloading, "has_new_opt_outs", cancel_during_the_download)
+
+    assert shop.pia.download() == CONTENT
+    assert seen[0].result(timeout=20), "The operator was told that nothing was disclosed."
 
 
 def test_recall_after_a_download_says_that_the_partner_has_it(shop, job):
@@ -284,6 +325,21 @@ def test_expired_link_rejects_the_export(shop, job, settings, policy):
     assert "This link has expired" in shop.pia.read_page()
 
 
+def test_deadline_also_ends_a_safety_hold(settings, mail_server, local_worker):
+    shop = LinkShop(settings, mail_server, local_worker, max_contacts=1)
+    job = shop.offer()
+    shop.pia.come()
+    shop.work(job)
+    recover()
+    pass_time(days=7)
+
+    run_as("worker", rechecks.run)
+
+    assert not Hold.objects.filter(ended_at=None).exists()
+    shop.work(job)
+    assert reload(job).status == Status.REJECTED
+
+
 def test_code_just_before_the_deadline_gets_the_file(shop, job):
     pass_time(days=6, minutes=-5)
     shop.pia.come()
@@ -350,6 +406,14 @@ def test_uncollected_export_needs_attention_until_it_is_run_again(shop, job, los
     assert submit_form(operator, form, confirmed="yes").status_code == 302
 
     assert "Not collected" not in text_of(operator.get(ATTENTION))
+
+
+def test_export_for_other_people_hides_no_uncollected_one(shop):
+    first, _second = (shop.offer("Calls", selection={"external_ids": [name]}) for name in ("ann", "bob"))
+
+    let_link_expire(shop, first)
+
+    assert "Not collected" in text_of(shop.sign_in_as("Export operators").get(ATTENTION))
 
 
 @pytest.mark.parametrize("lose", [let_link_expire, let_file_expire])
