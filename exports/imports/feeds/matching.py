@@ -208,4 +208,7 @@ class _Finder:
     def _takes_no_others_column(self, feed: Feed) -> bool:
         """Return whether no other feed imports one of the columns that the file has beyond those of `feed`."""
         further = self._names - fold_names(feed.header)
-        return not any(further & fold_names(other.settings.imported_columns) for other in self._feeds)
+        # An optional key must not part a sender's lines from their feed, so other senders' columns do not count.
+        is_own_lines = self._record.settings.is_json_lines and feed.settings.is_json_lines and bool(feed.senders)
+        rivals = self._usable if is_own_lines else self._feeds
+        return not any(further & fold_names(other.settings.imported_columns) for other in rivals)

@@ -10,7 +10,7 @@ from exports.models import AuditEntry, ClientScope, ContactField, ContactImport,
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, read_values
-from tests.support.factories import ApiTestClientFactory, ListFactory
+from tests.support.factories import ApiTestClientFactory, ContactFieldFactory, ListFactory
 from tests.support.feeds import (
     change_mapping,
     confirm,
@@ -372,6 +372,23 @@ def test_json_lines_may_lack_keys(shop: LetterShop) -> None:
     assert [(each.status, each.feed) for each in later] == [(ImportStatus.COMPLETED, first.feed)] * 2
     assert read_birthday(shop, "5") == "1990-03-01"
     assert post(shop, write_crm_file()).kept_opt_outs == 1
+
+
+def test_web_form_keeps_its_feed_when_a_line_has_a_key_of_the_crm(shop: LetterShop) -> None:
+    def send(**values: object) -> ContactImport:
+        return post(shop, json.dumps({"external_id": "5"} | values), JSON_LINES)
+
+    ContactFieldFactory.create(
+        tenant=shop.tenant, key="do_not_call", type="boolean", opt_out_value="true", opt_out_purposes=["marketing_phone"]
+    )
+    run_command(shop, write_crm_file())
+    first = send(do_not_call=False, city="Ulm")
+    assert first.status == ImportStatus.COMPLETED, first.detail
+
+    second = send(do_not_call=True, company="Firm")
+
+    assert (second.status, second.feed) == (ImportStatus.COMPLETED, first.feed)
+    assert send(do_not_call=False).kept_opt_outs == 0
 
 
 def test_call_that_ignores_an_opt_out_does_so_for_its_own_file(shop: LetterShop) -> None:
