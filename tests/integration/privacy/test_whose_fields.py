@@ -203,3 +203,12 @@ def test_married_woman_gets_her_history_once_an_officer_vouches_for_it(shop):
     assert post(shop, PATH, **OWN_EMAIL, always_same_person=True).json()["disclosures"]
     number = Contact.objects.get(external_id="ann").id
     assert AuditEntry.objects.filter(detail=f"Contact numbers: {number}. Always the same person.").count() == 2
+
+
+def test_husband_is_not_said_to_have_her_number_as_his_own(letter_shop):
+    hers, his = "+44 7400 123456", "+44 7400 654321"
+    upload(letter_shop, f"{POSTAL},Phone,Spouse phone", f"{ANN},{hers},{his}", f"{BO},{his},{hers}")
+
+    request = record_over_rest(letter_shop, external_id="ann", phone=hers)
+
+    assert [match["found_in"] for match in read(letter_shop, request)["matches"]] == [["phone"], ["spouse_phone"]]
