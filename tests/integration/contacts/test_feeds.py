@@ -379,7 +379,11 @@ def test_web_form_keeps_its_feed_when_a_line_has_a_key_of_the_crm(shop: LetterSh
         return post(shop, json.dumps({"external_id": "5"} | values), JSON_LINES)
 
     ContactFieldFactory.create(
-        tenant=shop.tenant, key="do_not_call", type="boolean", opt_out_value="true", opt_out_purposes=["marketing_phone"]
+        tenant=shop.tenant,
+        key="do_not_call",
+        type="boolean",
+        opt_out_value="true",
+        opt_out_purposes=["marketing_phone"],
     )
     run_command(shop, write_crm_file())
     first = send(do_not_call=False, city="Ulm")

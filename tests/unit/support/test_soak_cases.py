@@ -18,7 +18,8 @@ def test(fault, server): pass
 def collect_for_ci(directory, patterns):
     (directory / "test_cases.py").write_text(CASES.format(patterns))
     options = ["--disable-plugin-autoload", "-p", "tests.support.plugins.soak_cases", "--co", "-q", "-m", "not soak"]
-    command = [sys.executable, "-m", "pytest", *options, directory]
+    # Without a root, pytest may scan the temporary directory, in which other programs delete files meanwhile.
+    command = [sys.executable, "-m", "pytest", *options, f"--rootdir={directory}", directory]
     return subprocess.run(command, cwd=BASE_DIR, capture_output=True, text=True, check=False, timeout=60).stdout
 
 
