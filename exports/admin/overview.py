@@ -39,6 +39,7 @@ from exports.compat.redirects import is_local_url
 from exports.contacts.search import count_contacts
 from exports.contracts.versions import load_versions
 from exports.models import AuthorizedFile, ContactStore, Destination, DestinationContract, ExportJob, Schedule, Tenant
+from exports.models.downloads import has_unfetched_file
 from exports.notifications.sending import find_unreachable
 from exports.queries.attention import find_proposals
 from exports.queries.exports import IS_NOT_NEEDED, match_sent_in_last_day
@@ -163,7 +164,7 @@ def _load_partners(scope: TenantScope) -> list[Any]:
     exports = ExportJob.objects.filter(destination_id=OuterRef("id")).order_by("-created_at", "-id")
     file_rows = Subquery(AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows"))
     delivered = exports.filter(status=Status.COMPLETED, delivery_authorized_at__isnull=False)
-    latest = delivered.order_by("-delivery_authorized_at")
+    latest = delivered.exclude(has_unfetched_file()).order_by("-delivery_authorized_at")
     schedules = Schedule.objects.filter(destination_id=OuterRef("id")).order_by("next_run_at")
 
     partners = scope.narrow(Destination.objects.filter(is_enabled=True)).annotate(

@@ -35,6 +35,11 @@ class StoredFileQuerySet(models.QuerySet["StoredFile"]):
             execute("SELECT exports_delete_files(%(ids)s::uuid[], %(cause)s)", {"ids": job_ids, "cause": cause.value})
 
 
+def has_unfetched_file() -> models.Exists:
+    """Return a filter for the exports whose stored file nobody has downloaded."""
+    return models.Exists(StoredFile.objects.never_downloaded().filter(job=models.OuterRef("id")))
+
+
 class StoredFile(models.Model):
     """The file of a completed download export. It counts as received only if it has a `Download` (invariant I14)."""
 

@@ -4,11 +4,11 @@ from datetime import timedelta
 from typing import Any, Final
 
 from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
-from django.db.models.functions import JSONArray, Now
+from django.db.models.functions import Coalesce, JSONArray, Least, Now
 
 from exports.access import TenantScope
 from exports.choices import TransportKind
-from exports.models import CreationRequest, DeletionCause, ExportJob, Link, StoredFile
+from exports.models import CreationRequest, DeletionCause, ExportJob, ExportRejection, Link, StoredFile
 from exports.queries.attention import MAX_STUCK, is_not_dismissed
 from exports.states import Status
 
@@ -18,7 +18,8 @@ MAX_AGE: Final = timedelta(days=90)
 def find_uncollected(scope: TenantScope) -> QuerySet[Any]:
     """Return those that were rejected, or whose file is gone unfetched, until they are dismissed or run again.
 
-    Each has its `name`. A later export to the partner with that name and selection counts as running it again.
+    Each has its `name`, and the time at which it was `lost_at`. A later export to the partner with that name and
+    selection counts as running it again.
     """
     is_gone = Q(deleted_at__isnull=False) | Q(expires_at__lte=Now())
     lost = StoredFile.objects.never_downloaded().filter(is_gone, job_id=OuterRef("id"))
@@ -36,6 +37,12 @@ def find_uncollected(scope: TenantScope) -> QuerySet[Any]:
         destination__kind__in=[kind for kind in TransportKind if kind.traits.is_collected],
         destination__is_enabled=True,
         created_at__gt=Now() - MAX_AGE,
+    )
+    rejections = ExportRejection.objects.filter(job_id=OuterRef("id"))
+    uncollected = uncollected.annotate(
+        lost_at=Coalesce(
+            Subquery(lost.values(at=Least("expires_at", "deleted_at"))), Subquery(rejections.values("recorded_at")[:1])
+        )
     )
     return scope.narrow(uncollected).select_related("destination").order_by("created_at")
 

@@ -7,7 +7,7 @@ from django import forms
 from django.contrib import messages
 from django.core.exceptions import BadRequest, ValidationError
 from django.db import OperationalError, transaction
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
@@ -49,9 +49,9 @@ from exports.models import (
     ImportSource,
     ImportStatus,
     ImportTarget,
-    StoredFile,
 )
 from exports.models.audit import format_contact_numbers
+from exports.models.downloads import has_unfetched_file
 from exports.models.imports import NEEDS_DECISION
 from exports.queries.keyset import Keyset
 from exports.states import Status
@@ -127,7 +127,7 @@ class RecipientsForm(ModeForm):
     def __init__(self, target: IdentifierList, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         completed = ExportJob.objects.filter(tenant_id=target.tenant_id, status=Status.COMPLETED)
-        completed = completed.exclude(Exists(StoredFile.objects.never_downloaded().filter(job=OuterRef("id"))))
+        completed = completed.exclude(has_unfetched_file())
         jobs = list(completed.order_by("-created_at", "-id").prefetch_related("destination")[:MAX_OFFERED_EXPORTS])
 
         # Only a file of changes counts its added rows.

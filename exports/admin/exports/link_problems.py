@@ -38,7 +38,7 @@ def list_link_problems(request: HttpRequest, scope: TenantScope) -> Iterator[Att
             "Not collected",
             job.destination.name,
             summary,
-            job.created_at,
+            job.lost_at,
             *step,
             subject_url=export_url(job.id),
         )

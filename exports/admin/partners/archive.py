@@ -8,7 +8,7 @@ from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.mail import EmailMessage
-from django.db.models import Exists, Max, Min, OuterRef, QuerySet
+from django.db.models import Max, Min, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
@@ -23,6 +23,7 @@ from exports.admin.base.views import Notice
 from exports.admin.partners.base import PartnerFormPage, destination_url
 from exports.contracts.versions import read_contract
 from exports.models import Destination, ExportJob, StoredFile
+from exports.models.downloads import has_unfetched_file
 from exports.queries.responses import find_awaiting_response
 from exports.states import Status
 from exports.support.dates import format_day
@@ -46,7 +47,7 @@ NOT_ARCHIVED_YET: Final = Notice(
 def _find_possibly_received(destination: Destination) -> QuerySet[ExportJob]:
     """Return the authorized exports, except files that nobody downloaded. Even a failed one can leave a file behind."""
     authorized = ExportJob.objects.filter(destination=destination, delivery_authorized_at__isnull=False)
-    return authorized.exclude(Exists(StoredFile.objects.never_downloaded().filter(job=OuterRef("id"))))
+    return authorized.exclude(has_unfetched_file())
 
 
 def may_hold_data(destination: Destination) -> bool:

@@ -48,6 +48,7 @@ from exports.contracts.versions import get_decision, prefetch_contracts, read_co
 from exports.errors import SelectionError
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destination, DestinationContract, ExportJob, Hold
+from exports.models.downloads import has_unfetched_file
 from exports.queries.evidence_text import format_actor
 from exports.queries.exports import visible_exports
 from exports.queries.keyset import Keyset
@@ -58,7 +59,7 @@ MAX_CONDITION_LINES: Final = 3
 
 
 def _find_completion_times(destination: Destination | OuterRef) -> QuerySet[Any]:
-    completed = ExportJob.objects.filter(destination=destination, status=Status.COMPLETED)
+    completed = ExportJob.objects.filter(~has_unfetched_file(), destination=destination, status=Status.COMPLETED)
     latest_first = completed.filter(delivery_authorized_at__isnull=False).order_by("-delivery_authorized_at")
     return latest_first.values_list("delivery_authorized_at", flat=True)
 

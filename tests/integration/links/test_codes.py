@@ -158,6 +158,16 @@ def test_two_recipients_share_one_build(shop, job):
     assert reload(job).attempt_count == 1
 
 
+def test_colleague_is_told_that_the_hour_has_begun(shop, job):
+    assert "This link works until" in shop.sam.read_page()
+
+    shop.pia.come()
+    shop.work(job)
+
+    page = shop.sam.read_page()
+    assert ("it is deleted in 59" in page, "This link works until" in page) == (True, False)
+
+
 def test_broken_transfer_is_recorded_and_can_be_repeated(shop, job, monkeypatch):
     monkeypatch.setattr(storage, "CHUNK_BYTES", SMALL_CHUNK_BYTES // 4)
     shop.pia.come()

@@ -408,6 +408,18 @@ def test_uncollected_export_needs_attention_until_it_is_run_again(shop, job, los
     assert "Not collected" not in text_of(operator.get(ATTENTION))
 
 
+@pytest.mark.parametrize("lose", [let_link_expire, let_file_expire, erase_ann])
+def test_pages_agree_that_an_uncollected_file_went_to_nobody(shop, job, lose):
+    operator = shop.sign_in_as("Export operators")
+    lose(shop, job)
+
+    page = text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
+    assert ("Run again" in page, "whether they downloaded" in page) == (True, False)
+    assert "Last file" not in text_of(operator.get(f"/admin/exports/destination/{shop.destination.id}/change/"))
+    assert [partner.last_delivered_at for partner in operator.get("/admin/").context["partners"]] == [None]
+    assert "days ago" not in text_of(operator.get(ATTENTION))
+
+
 def test_export_for_other_people_hides_no_uncollected_one(shop):
     first, _second = (shop.offer("Calls", selection={"external_ids": [name]}) for name in ("ann", "bob"))
 

@@ -125,6 +125,8 @@ class CollectionView(View):
     def _render_stage(self, error: str = "", status: int = 200) -> HttpResponse:
         link, job = self.link, self.link.job
         stage = self._find_stage()
+        # A colleague may have come first, and then the file's hour has begun.
+        has_file = stage in {Stage.READY, Stage.NEEDS_CODE}
         context: dict[str, Any] = {
             "title": mails.name_export(job),
             "sender": job.tenant.name,
@@ -134,7 +136,8 @@ class CollectionView(View):
             "minutes": CODE_MINUTES,
             "ending": _ENDINGS.get(stage, "").format(sender=job.tenant.name),
             "is_preparing": stage is Stage.PREPARING,
-            "file": StoredFile.objects.only("expires_at").get(job=job) if stage is Stage.READY else None,
+            "is_ready": stage is Stage.READY,
+            "file": StoredFile.objects.only("expires_at").filter(job=job).first() if has_file else None,
             "has_code": codes.find_open_code(link).exists(),
             "deadline": mails.format_deadline(link, self.contract.time_zone),
         }
