@@ -82,9 +82,12 @@ def proxied_api(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # n
 
 
 def _route_through_proxy(proxy: WireProxy, alias: str) -> Iterator[str]:
-    connections.databases[alias] |= {"HOST": "127.0.0.1", "PORT": proxy.port}
+    database = connections.databases[alias]
+    address = {key: database[key] for key in ("HOST", "PORT")}
+    database |= {"HOST": "127.0.0.1", "PORT": proxy.port}
     yield alias
     connections[alias].close()
+    database |= address
 
 
 @pytest.fixture
