@@ -302,7 +302,7 @@ def test_download_that_is_cancelled_too_late(open_tab: OpenTab, send: Callable[[
 
     omar = Team.create(open_tab, job.tenant).visit("omar", job, "cancel")
     press(omar, "Record the mistake")
-    look(omar, "download-too-late", "Ask maria not to download appeal.csv or pass it on")
+    look(omar, "download-too-late", "Recalled, never downloaded")
 
 
 @pytest.mark.soak

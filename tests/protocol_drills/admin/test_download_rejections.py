@@ -100,11 +100,11 @@ def test_export_cannot_change_partner_in_either_direction(shop: PrintShop) -> No
 
     for job, target in ((download, server), (upload, shop.destination)):
         response = call_api(shop, f"{job.id}/terms/", destination_id=target.id, expected_version=1)
-        assert (response.status_code, "takes downloads" in response.json()["detail"]) == (409, True)
+        assert (response.status_code, "without a server" in response.json()["detail"]) == (409, True)
         form = {"destination": target.id, "expected_version": 1, "reason": "Oops", "confirmed": "yes"}
         assert operator.post(f"{EXPORTS}{job.id}/terms/", form).status_code in (400, 409)
         assert reload(job).version == 1
-    assert "takes downloads" in text_of(operator.get(f"{EXPORTS}{download.id}/terms/"))
+    assert "without a server" in text_of(operator.get(f"{EXPORTS}{download.id}/terms/"))
     assert set(get_choices(operator.get(f"{EXPORTS}{upload.id}/terms/"), "destination")) <= {"", str(other_server.id)}
 
 

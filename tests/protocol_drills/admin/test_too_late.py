@@ -20,7 +20,7 @@ from tests.support.console.pages import (
     submit_form,
     text_of,
 )
-from tests.support.downloads import PrintShop, expire
+from tests.support.downloads import PrintShop
 from tests.support.factories import ApiTestClient, DestinationFactory, ExportFactory
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
@@ -292,17 +292,15 @@ def test_form_for_several_and_its_result_say_whom_to_ask(operator: RoleClient, p
     assert set(list_export_ids(operator, ATTENTION)) == {str(late.id)}
 
 
-def test_recipient_of_a_download_is_asked_until_the_file_expires_unused(local_worker: LocalWorker) -> None:
+def test_recipient_of_a_download_is_asked_only_if_they_have_fetched_it(local_worker: LocalWorker) -> None:
     shop = PrintShop.create()
-    job = shop.store(local_worker)
-    operator = sign_in_as("Export operators", job.tenant)
-    cancel(operator, job)
+    fetched, unfetched = shop.store(local_worker), shop.store(local_worker)
+    assert shop.download(fetched)
+    operator = sign_in_as("Export operators", fetched.tenant)
 
-    assert f"Ask {shop.user.username} not to download appeal.csv or pass it on" in banner(operator, job)
-    assert "Download" not in find_suggested(shop.client.get(export_url(job.id)))
-    assert set(list_export_ids(operator, ATTENTION)) == {str(job.id)}
+    for job in (fetched, unfetched):
+        cancel(operator, job)
 
-    expire(job)
-
-    assert banner(operator, job).startswith("Expired, never downloaded")
-    assert list_export_ids(operator, ATTENTION) == []
+    assert f"Ask {shop.user.username} not to use appeal.csv or pass it on" in banner(operator, fetched)
+    assert banner(operator, unfetched).startswith("Recalled, never downloaded")
+    assert set(list_export_ids(operator, ATTENTION)) == {str(fetched.id)}

@@ -159,20 +159,19 @@ def test_request_counts_again_after_a_replacement(operator: RoleClient, failure:
     assert list(find_suggested(operator.get(ATTENTION))) == ["Dismiss"]
 
 
-def test_withdrawn_download_is_not_suggested_but_can_be_fetched(local_worker: LocalWorker) -> None:
+def test_withdrawn_download_cannot_be_fetched(local_worker: LocalWorker) -> None:
     printer = PrintShop.create()
     job = printer.store(local_worker)
 
     report_mistake(printer.client, job, "Asked")
 
-    for page in (printer.client.get(export_url(job.id)), printer.client.get(export_url(job.id, "file"))):
-        assert "This mailing was withdrawn." in text_of(page)
-        assert "“Wrong people”" in text_of(page)
-        assert "pass it on" not in text_of(page)
-        assert "Pass the file on" not in text_of(page)
-        assert find_suggested(page) == {}
-    assert export_url(job.id, "file") in printer.client.get(export_url(job.id)).text
-    assert len(printer.download(job) or b"") == reload(job).expected_file_bytes
+    page = printer.client.get(export_url(job.id))
+    assert "This mailing was withdrawn." in text_of(page)
+    assert "“Wrong people”" in text_of(page)
+    assert "pass it on" not in text_of(page)
+    assert find_suggested(page) == {}
+    assert export_url(job.id, "file") not in page.text
+    assert printer.download(job) is None
 
 
 def test_running_a_withdrawn_delivery_again_still_asks(
