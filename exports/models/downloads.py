@@ -4,6 +4,7 @@ from datetime import datetime, timedelta
 from typing import ClassVar, Final, Self
 
 from django.db import models
+from django.db.models.functions import Now
 from django.utils import timezone
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
@@ -28,6 +29,10 @@ class StoredFileQuerySet(models.QuerySet["StoredFile"]):
 
     def never_downloaded(self) -> Self:
         return self.filter(downloads=None)
+
+    def gone_unfetched(self) -> Self:
+        """Return the files that were deleted, or have expired, before anyone downloaded them."""
+        return self.never_downloaded().filter(models.Q(deleted_at__isnull=False) | models.Q(expires_at__lte=Now()))
 
     def delete_content(self, cause: DeletionCause) -> None:
         """Delete the content and the keys of these files. Their records stay."""

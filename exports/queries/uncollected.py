@@ -21,8 +21,7 @@ def find_uncollected(scope: TenantScope) -> QuerySet[Any]:
     Each has its `name`, and the time at which it was `lost_at`. A later export to the partner with that name and
     selection counts as running it again.
     """
-    is_gone = Q(deleted_at__isnull=False) | Q(expires_at__lte=Now())
-    lost = StoredFile.objects.never_downloaded().filter(is_gone, job_id=OuterRef("id"))
+    lost = StoredFile.objects.gone_unfetched().filter(job_id=OuterRef("id"))
     request = CreationRequest.objects.filter(job_id=OuterRef("id"))
     named = ExportJob.objects.annotate(name=Subquery(request.values("name"))).alias(
         mailing=Subquery(request.values(terms=JSONArray("name", "selection__rules", "selection__numbers")))
