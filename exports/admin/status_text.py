@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from django.utils.text import capfirst
 
 from exports.choices import HoldCause
-from exports.models import Download, ExportAttemptEvent, Hold
+from exports.models import ExportAttemptEvent, Hold
 from exports.queries.evidence_text import describe_grounds
-from exports.queries.history import History
+from exports.queries.history import DownloadState, History
 from exports.queries.holds import ActiveHold, Scope, scope_of
 from exports.states import CancellationOutcome, EventKind, FailureReason, Status
 
@@ -41,51 +41,35 @@ SENT_TWICE = Badge("amber", "Sent twice", mark="!")
 NOT_NEEDED = Badge("grey", "Not needed", mark="⊘")
 NOT_SENT = Badge("amber", "Not sent", mark="!")
 STORED = Badge("green", "Stored for download", mark="●")
-READY = Badge("blue", "Ready to download", mark="↓")
-OBJECTED_TO = Badge("amber", "Cannot be downloaded", mark="⊘")
-DOWNLOADED = Badge("green", "Downloaded", mark="●")
-POSSIBLY_DOWNLOADED = Badge("amber", "Possibly downloaded", mark="?")
-NEVER_DOWNLOADED = Badge("grey", "Never downloaded", mark="⊘")
-
-_DISPUTABLE = (Status.COMPLETED, Status.FAILED, Status.OUTCOME_UNKNOWN)
-_ORDINARY_WAITS = (HoldCause.DELAYED, HoldCause.COLLECTION, HoldCause.SOURCES, HoldCause.FULL)
+DOWNLOAD_BADGES: Mapping[DownloadState, Badge] = {
+    DownloadState.READY: Badge("blue", "Ready to download", mark="↓"),
+    DownloadState.BLOCKED: Badge("amber", "Cannot be downloaded", mark="⊘"),
+    DownloadState.NEVER_DOWNLOADED: Badge("grey", "Never downloaded", mark="⊘"),
+    DownloadState.POSSIBLY_DOWNLOADED: Badge("amber", "Possibly downloaded", mark="?"),
+    DownloadState.DOWNLOADED: Badge("green", "Downloaded", mark="●"),
+}
 
 
 def choose_badge(history: History, held: ActiveHold | None) -> Badge:
+    """Choose the one label to show for an export's state. No decision may depend on the result."""
     job = history.job
-    if job.status == Status.COMPLETED and job.destination.traits.stores_files:
-        return _choose_download_badge(history)
-    if job.status in _DISPUTABLE and history.contradiction:
+    if history.download_state:
+        return DOWNLOAD_BADGES[history.download_state]
+    if history.is_disputed:
         return DISPUTED
+    if history.is_not_needed:
+        return NOT_NEEDED
 
     match job.status:
         case Status.RUNNING if job.stop_request_id:
             return STOPPING
-        case Status.QUEUED | Status.RUNNING if history.original.status == Status.COMPLETED:
-            return NOT_NEEDED
         case Status.QUEUED | Status.RUNNING if job.is_waiting:
-            return ON_HOLD if held and held.cause not in _ORDINARY_WAITS else BADGES[Status.QUEUED]
+            return ON_HOLD if held and not held.is_ordinary_wait else BADGES[Status.QUEUED]
         case Status.DELIVERING if held or history.server_refusal:
             return SERVER_PROBLEM
         case Status.FAILED if job.failure_reason == FailureReason.ORIGINAL_DELIVERED:
-            return NOT_NEEDED if history.original.status == Status.COMPLETED else NOT_SENT
+            return NOT_SENT
     return BADGES[job.status]
-
-
-def _choose_download_badge(history: History) -> Badge:
-    file = history.stored_file
-    if file is None:  # It was reconciled after a rewind.
-        return DOWNLOADED
-    match list(file.downloads.all()):
-        case [] if file.ended_by or history.job.destination.archived_at:
-            return NEVER_DOWNLOADED
-        case [] if history.is_objected_to or history.has_new_opt_outs:
-            return OBJECTED_TO
-        case []:
-            return READY
-        case [Download(is_presumed=True)]:
-            return POSSIBLY_DOWNLOADED
-    return DOWNLOADED
 
 
 OUTCOMES: Mapping[str, str] = {

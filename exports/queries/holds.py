@@ -55,6 +55,10 @@ class ActiveHold:
     def is_full(self) -> bool:
         return self.cause == HoldCause.FULL
 
+    @property
+    def is_ordinary_wait(self) -> bool:
+        return self.cause in {HoldCause.DELAYED, HoldCause.COLLECTION, HoldCause.SOURCES, HoldCause.FULL}
+
 
 _PARTNER_ERRORS: Final = (HoldCause.REFUSED, HoldCause.UNREACHABLE)
 """The `HoldCause` values that indicate an error on the partner's server.

@@ -13,15 +13,7 @@ from exports.actions.create_replacement import find_refusals
 from exports.actions.request_cancellation import IN_TIME, decide
 from exports.admin.exports.remedies import Remedy, find_remedies
 from exports.admin.same_mailing import choose_export
-from exports.admin.status_text import (
-    DISPUTED,
-    NEVER_DOWNLOADED,
-    NOT_NEEDED,
-    OBJECTED_TO,
-    SENT_TWICE,
-    Badge,
-    choose_badge,
-)
+from exports.admin.status_text import SENT_TWICE, Badge, choose_badge
 from exports.contracts import name_patterns
 from exports.contracts.versions import read_contract
 from exports.delivery.control_files import are_control_files_in_doubt, are_control_files_missing, is_beyond_repair
@@ -37,6 +29,7 @@ from exports.queries.delivery_case import read_contradiction, read_expected_file
 from exports.queries.deltas import find_repeating_exports
 from exports.queries.duplicates import Duplicate, find_duplicate
 from exports.queries.history import (
+    DownloadState,
     History,
     load_histories,
     prefetch_attempts,
@@ -70,7 +63,6 @@ class Situation:
     """An export and its circumstances.
 
     Attributes:
-        status_badge: The badge of its status alone. Pages show `badge`.
         holds: What keeps it waiting, narrowest first.
         same_key: The original and its replacements, oldest first. This export is one of them.
         withdrawal: The latest request that withdraws its mailing; see `exports.queries.withdrawals`.
@@ -89,7 +81,6 @@ class Situation:
     """
 
     history: History
-    status_badge: Badge
     holds: list[ActiveHold]
     same_key: list[Situation] = field(repr=False)
     withdrawal: CancellationRequest | None
@@ -116,13 +107,14 @@ class Situation:
 
     @property
     def badge(self) -> Badge:
+        badge = choose_badge(self.history, self.hold)
         if self.recall:
-            return replace(self.status_badge, tone="amber")
+            return replace(badge, tone="amber")
         if self.open_duplicate:
             return SENT_TWICE
         if self.closed_duplicate:
             return replace(SENT_TWICE, tone="grey", mark="") if self.is_dismissed else SENT_TWICE
-        return self.status_badge
+        return badge
 
     @property
     def hold(self) -> ActiveHold | None:
@@ -144,12 +136,11 @@ class Situation:
 
     @property
     def is_disputed(self) -> bool:
-        return self.status_badge is DISPUTED
+        return self.history.is_disputed
 
     @property
     def is_not_needed(self) -> bool:
-        """Whether it is a replacement that has stopped, or will stop, because its original is recorded as delivered."""
-        return self.status_badge is NOT_NEEDED
+        return self.history.is_not_needed
 
     @property
     def has_clear_yes(self) -> bool:
@@ -255,7 +246,8 @@ class Situation:
     @property
     def can_be_recalled(self) -> bool:
         """Whether its file has gone, or may have, so that a request to cancel leads to asking for its deletion."""
-        return self.cancellation_outcome is CancellationOutcome.TOO_LATE and self.status_badge is not NEVER_DOWNLOADED
+        is_too_late = self.cancellation_outcome is CancellationOutcome.TOO_LATE
+        return is_too_late and self.history.download_state is not DownloadState.NEVER_DOWNLOADED
 
     @property
     def recall(self) -> CancellationRequest | None:
@@ -320,7 +312,8 @@ class Situation:
     @property
     def is_undelivered(self) -> bool:
         """Whether it has ended without a delivery. That includes a file that can no longer be downloaded."""
-        return self.job.status in UNDELIVERED or self.status_badge in (NEVER_DOWNLOADED, OBJECTED_TO)
+        is_lost = self.history.download_state in {DownloadState.NEVER_DOWNLOADED, DownloadState.BLOCKED}
+        return is_lost or self.job.status in UNDELIVERED
 
     @property
     def found_file(self) -> str | None:
@@ -514,7 +507,6 @@ def load_situation(job: ExportJob) -> Situation:
     policy_hold, situation.rejections = ask_policy(job)
     if policy_hold:
         situation.holds.append(policy_hold)
-        situation.status_badge = choose_badge(situation.history, situation.hold)
     return situation
 
 
@@ -537,8 +529,7 @@ def load_situations(jobs: Sequence[ExportJob]) -> list[Situation]:
     for job_id, history in histories.items():
         holds = holds_by_job.get(job_id, [])
         same_key = by_original[history.job.original_id]
-        badge = choose_badge(history, choose_shown_hold(holds))
-        situations[job_id] = Situation(history, badge, holds, same_key, withdrawals.get(history.job.original_id))
+        situations[job_id] = Situation(history, holds, same_key, withdrawals.get(history.job.original_id))
         same_key.append(situations[job_id])
 
     requested = [situations[job.id] for job in jobs]

@@ -10,6 +10,7 @@ import pytest
 from exports.access import TenantScope
 from exports.admin.exports.next_steps import ACTIONS
 from exports.admin.exports.urls import export_url
+from exports.admin.status_text import Badge
 from exports.models import Destination, Tenant
 from exports.queries.attention import find_undecided_exports
 from tests.support import situations
@@ -98,5 +99,15 @@ def test_process_that_cannot_correct_still_advises_a_correction(
     job = situations.save_yes(situations.denied(approved_destination))
     UserFactory.create(username="rudi", tenants=[job.tenant], role="Reconciliation staff")
     monkeypatch.delitem(ACTIONS, "correct")
+
+    assert "Ask rudi to correct the record." in read_banner(viewer.get(export_url(job.id)))
+
+
+def test_advice_does_not_depend_on_the_badge(
+    viewer: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    job = situations.save_yes(situations.denied(approved_destination))
+    UserFactory.create(username="rudi", tenants=[job.tenant], role="Reconciliation staff")
+    monkeypatch.setattr("exports.admin.exports.situations.choose_badge", lambda *_: Badge("grey", "Another label"))
 
     assert "Ask rudi to correct the record." in read_banner(viewer.get(export_url(job.id)))
