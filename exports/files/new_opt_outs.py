@@ -13,18 +13,18 @@ from exports.files.conditions import compose_entry
 from exports.files.counts import BuildCounts
 from exports.files.opt_outs import compose_is_opted_out, list_opt_out_conditions, makes_stop_file, selects_opt_outs
 from exports.files.selections import list_valid_conditions
-from exports.files.source import FLAG_DIGEST, ContactQuery
+from exports.files.source import ALL_CONTACTS, CONTACTS_BY_NUMBER, FLAG_DIGEST, ContactQuery
 from exports.models import AuthorizedFile, CreationRequest, ExportAttemptEvent, ExportJob
 from exports.sql import execute
 from exports.states import EventKind
 
 _OF_MEMBERS: Final = sql.SQL("""
-SELECT {aggregate} FROM exports_file_contacts({attempt}, '{{}}', '') file, contacts contact
-WHERE contact.tenant_id = {tenant} AND contact.external_id IS NOT NULL AND {scope}
+SELECT {aggregate} FROM exports_file_contacts({attempt}, '{{}}', '') file, {source} contact
+WHERE contact.tenant_id = {tenant} AND contact.external_id IS NOT NULL AND ({test})
   AND get_bit(members, (array_position(parts, (contact.id >> 16)::int) - 1) * 65536 + (contact.id & 65535)) = 1""")
 # The log of changes is kept far longer than a stored file.
-_IS_CHANGED: Final = sql.SQL("""
-contact.id IN (SELECT unnest(contact_ids) FROM contact_changes WHERE tenant_id = {} AND last_revision >= {})""")
+_CHANGED: Final = sql.SQL("""
+SELECT DISTINCT unnest(contact_ids) FROM contact_changes WHERE tenant_id = {} AND last_revision >= {}""")
 
 
 def has_new_opt_outs(job: ExportJob) -> bool:
@@ -37,21 +37,20 @@ def has_new_opt_outs(job: ExportJob) -> bool:
         return False
     file = AuthorizedFile.objects.get(attempt_id=job.attempt_id)
     counts = BuildCounts.model_validate(file.counts)
-    is_changed = _IS_CHANGED.format(job.tenant_id, file.revision)
+    changed = CONTACTS_BY_NUMBER.format(_CHANGED.format(job.tenant_id, file.revision))
 
     applied = list_opt_out_conditions(query.contract, query.fields, query.conditions)
     if tests := list(_list_tests(query, [*query.contract.filters, *query.conditions, *applied])):
         # An unchanged contact still passes whatever the build has tested.
         has_new_mark = not list_field_keys(applied) <= {step.field for step in counts.exclusions}
-        scope = sql.SQL("true") if has_new_mark else is_changed
-        if _has_member(job, scope, sql.SQL(" OR ").join(tests)):
+        if _has_member(job, ALL_CONTACTS if has_new_mark else changed, sql.SQL(" OR ").join(tests)):
             return True
 
     # These files have people who had opted out before. The digest tells a new opt-out from another change of theirs.
     for field in query.obeyed_fields:
         is_flagged = compose_is_opted_out(field)
-        if _has_member(job, is_changed, is_flagged):
-            digest = _aggregate_members(job, FLAG_DIGEST.format(is_flagged), sql.SQL("true"))
+        if _has_member(job, changed, is_flagged):
+            digest = _aggregate_members(job, FLAG_DIGEST.format(is_flagged), ALL_CONTACTS, sql.SQL("true"))
             if digest != counts.flag_digests.get(field.key):
                 return True
     return False
@@ -92,11 +91,15 @@ def _list_tests(query: ContactQuery, entries: list[FilterEntry]) -> Iterator[sql
             yield sql.SQL("({} AND {} IS NOT TRUE)").format(compose_is_opted_out(field), passes)
 
 
-def _has_member(job: ExportJob, scope: sql.Composable, test: sql.Composable) -> bool:
-    return bool(_aggregate_members(job, sql.SQL("count(*)"), sql.SQL("{} AND ({})").format(scope, test)))
+def _has_member(job: ExportJob, source: sql.Composable, test: sql.Composable) -> bool:
+    return bool(_aggregate_members(job, sql.SQL("count(*)"), source, test))
 
 
-def _aggregate_members(job: ExportJob, aggregate: sql.Composable, scope: sql.Composable) -> object:
-    query = _OF_MEMBERS.format(aggregate=aggregate, attempt=job.attempt_id, tenant=job.tenant_id, scope=scope)
+def _aggregate_members(
+    job: ExportJob, aggregate: sql.Composable, source: sql.Composable, test: sql.Composable
+) -> object:
+    query = _OF_MEMBERS.format(
+        aggregate=aggregate, attempt=job.attempt_id, source=source, tenant=job.tenant_id, test=test
+    )
     ((result,),) = execute(query.as_string(), prepare=False)
     return result

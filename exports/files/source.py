@@ -60,6 +60,14 @@ SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant}, {purpo
 FLAG_DIGEST: Final = sql.SQL("sum(hashint8(id)) FILTER (WHERE {})")
 """An aggregate for a value of `BuildCounts.flag_digests`."""
 
+ALL_CONTACTS: Final = sql.SQL("contacts")
+CONTACTS_BY_NUMBER: Final = sql.SQL("""
+({}) wanted (number), LATERAL (SELECT * FROM contacts WHERE id = wanted.number OFFSET 0)""")
+"""Takes the place of `ALL_CONTACTS`, given a query of distinct numbers.
+
+With IN or ANY, a planner whose statistics do not know the tenant would search all the numbers again for each contact.
+"""
+
 MAX_INSPECTED_ROWS: Final = 1_000
 
 LARGE_MEMORY: Final = {"work_mem": "64MB"}
@@ -68,7 +76,7 @@ LARGE_MEMORY: Final = {"work_mem": "64MB"}
 # OFFSET 0 keeps the planner from repeating a subquery's expressions wherever their results are used.
 _JUDGED: Final = sql.SQL("""
 SELECT contact.id, contact.external_id, CASE {failures} END AS step{columns}
-FROM contacts contact WHERE {scope} OFFSET 0""")
+FROM {source} contact WHERE {scope} OFFSET 0""")
 _MERGED: Final = sql.SQL("""
 SELECT id, external_id, winner, CASE WHEN winner <> id THEN {step} ELSE step END AS step{columns}
 FROM (SELECT *, CASE WHEN step IS NULL AND merge_key IS NOT NULL THEN {winner} END AS winner
@@ -120,9 +128,7 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
     'revision', (SELECT revision FROM contact_stores WHERE tenant_id = {tenant}))) AS statistics
 FROM ({judged}) judged""")
 
-# Not "= ANY (ARRAY(...))": a lossy bitmap scan would search the whole array for each contact.
-_IS_EXCEPTION: Final = sql.SQL("""
-contact.id IN (SELECT id FROM contacts WHERE tenant_id = {tenant} AND has_invalid UNION ALL {suppressed})""")
+_EXCEPTIONS: Final = sql.SQL("SELECT id FROM contacts WHERE tenant_id = {tenant} AND has_invalid UNION {suppressed}")
 _EXCLUSION: Final = sql.SQL("""
 jsonb_build_object('step', {0}, 'label', {1}, 'field', {3}, 'count', count(*) FILTER (WHERE step = {2}),
                    'invalid', nullif(count(*) FILTER (WHERE step = {2} AND tests_invalid[{2} + 1]), 0))""")
@@ -297,7 +303,14 @@ class ContactQuery:
         order = sql.Identifier("winner" if self.compares_contacts else "contact", "external_id")
         return sql.SQL("{} ORDER BY {}").format(self.select(expressions), order)
 
-    def judge(self, scope: sql.Composable, *, is_eligible: bool = False, **columns: sql.Composable) -> sql.Composed:
+    def judge(
+        self,
+        scope: sql.Composable,
+        *,
+        is_eligible: bool = False,
+        source: sql.Composable = ALL_CONTACTS,
+        **columns: sql.Composable,
+    ) -> sql.Composed:
         """Return a query of each contact's `id`, `external_id` and `step`.
 
         `step` is the index in `steps` of the first one that leaves the contact out, or NULL. With "one row per",
@@ -306,20 +319,21 @@ class ContactQuery:
         Args:
             scope: A predicate for the contacts to judge. It must include those with which they compete.
             is_eligible: Whether `scope` already ensures that they pass all steps before "one row per".
+            source: The contacts that are read.
             columns: Further expressions on `contact` to select.
         """
         if not self.limit:
-            return self._judge_before_limit(scope, columns, is_eligible=is_eligible)
+            return self._judge_before_limit(source, scope, columns, is_eligible=is_eligible)
         rank = compose_rank(self.limit, self.fields, self.delivery_key)
         return _LIMITED.format(
             rows=self.limit.rows,
             step=self.find_step(StepKind.LIMIT),
             columns=_list_names([*columns, "winner"] if self.rule else columns),
-            judged=self._judge_before_limit(scope, columns | {"rank": rank}, is_eligible=is_eligible),
+            judged=self._judge_before_limit(source, scope, columns | {"rank": rank}, is_eligible=is_eligible),
         )
 
     def _judge_before_limit(
-        self, scope: sql.Composable, columns: dict[str, sql.Composable], *, is_eligible: bool
+        self, source: sql.Composable, scope: sql.Composable, columns: dict[str, sql.Composable], *, is_eligible: bool
     ) -> sql.Composed:
         failure = sql.SQL("WHEN ({}) IS NOT TRUE THEN {}")
         failures = [failure.format(step.predicate, index) for index, step in enumerate(self.steps) if step.predicate]
@@ -337,6 +351,7 @@ class ContactQuery:
         judged = _JUDGED.format(
             failures=sql.SQL("WHEN false THEN 0") if is_eligible else sql.SQL(" ").join(failures),
             columns=sql.Composed(aliased),
+            source=source,
             scope=sql.SQL("{} AND ({})").format(self._is_live(), scope),
         )
         if not self.rule:
@@ -424,13 +439,13 @@ class ContactQuery:
         If only privacy requests can leave a contact out, the query reads just the contacts that are suppressed or
         have invalid values, through indexes. `selected` is then missing, unless `count_selected` is true.
         """
-        scope: sql.Composable
+        source: sql.Composable
         selected: sql.Composable
         if count_selected or len(self.steps) > 1:
-            scope = sql.SQL("true")
+            source = ALL_CONTACTS
             selected = sql.SQL("count(*) FILTER (WHERE step IS NULL)")
         else:
-            scope = _IS_EXCEPTION.format(tenant=self.tenant_id, suppressed=self._suppressed())
+            source = CONTACTS_BY_NUMBER.format(_EXCEPTIONS.format(tenant=self.tenant_id, suppressed=self._suppressed()))
             selected = sql.NULL
 
         columns = self.contract.columns
@@ -470,8 +485,9 @@ class ContactQuery:
             blanked=_count_keys(blanked, "blanked"),
             flag_digests=compose_counts(flag_digests),
             judged=self.judge(
-                scope,
+                sql.SQL("true"),
                 is_eligible=False,
+                source=source,
                 is_allowed=self._is_allowed() if self.is_narrowed else sql.NULL,
                 is_unmatched_invalid=self._is_unmatched_invalid(),
                 tests_invalid=self._list_invalid_steps(),
