@@ -9,8 +9,16 @@ from binascii import unhexlify
 from collections.abc import Iterator
 from typing import Final
 
+from psycopg import sql
+
 PART_SIZE: Final = 1 << 16
 """The number of bits in each part of a `ContactSet` bitmap. Each bit represents one contact."""
+
+# The planner takes "= 1" for a rare match, and so always hashes a subquery of these contacts.
+IS_MEMBER: Final = sql.SQL("""
+coalesce(get_bit({members}, (array_position({parts}::int[], (contact.id >> 16)::int) - 1) * 65536
+                            + (contact.id & 65535)), 0) = 1""")
+"""Whether `contact` is in a set, given an array with the indexes of its `parts`, and their bitmaps in one string."""
 
 
 class ContactSet:

@@ -10,6 +10,7 @@ from exports.contacts.fields import get_fields
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.conditions import compose_entry
+from exports.files.contact_set import IS_MEMBER
 from exports.files.counts import BuildCounts
 from exports.files.opt_outs import compose_is_opted_out, list_opt_out_conditions, makes_stop_file, selects_opt_outs
 from exports.files.selections import list_valid_conditions
@@ -20,8 +21,8 @@ from exports.states import EventKind
 
 _OF_MEMBERS: Final = sql.SQL("""
 SELECT {aggregate} FROM exports_file_contacts({attempt}, '{{}}', '') file, {source} contact
-WHERE contact.tenant_id = {tenant} AND contact.external_id IS NOT NULL AND ({test})
-  AND get_bit(members, (array_position(parts, (contact.id >> 16)::int) - 1) * 65536 + (contact.id & 65535)) = 1""")
+WHERE contact.tenant_id = {tenant} AND contact.external_id IS NOT NULL AND ({test}) AND {is_member}""")
+_IS_IN_FILE: Final = IS_MEMBER.format(parts=sql.SQL("file.parts"), members=sql.SQL("file.members"))
 # The log of changes is kept far longer than a stored file.
 _CHANGED: Final = sql.SQL("""
 SELECT DISTINCT unnest(contact_ids) FROM contact_changes WHERE tenant_id = {} AND last_revision >= {}""")
@@ -99,7 +100,12 @@ def _aggregate_members(
     job: ExportJob, aggregate: sql.Composable, source: sql.Composable, test: sql.Composable
 ) -> object:
     query = _OF_MEMBERS.format(
-        aggregate=aggregate, attempt=job.attempt_id, source=source, tenant=job.tenant_id, test=test
+        aggregate=aggregate,
+        attempt=job.attempt_id,
+        source=source,
+        tenant=job.tenant_id,
+        test=test,
+        is_member=_IS_IN_FILE,
     )
     ((result,),) = execute(query.as_string(), prepare=False)
     return result

@@ -12,14 +12,9 @@ from psycopg import sql
 
 from exports.contacts.conditions import ADDRESS_RULES, OneRowPer
 from exports.files.conditions import Fields, compose_field_key, compose_merge_country, compose_merge_key
-from exports.files.contact_set import PART_SIZE
+from exports.files.contact_set import IS_MEMBER, PART_SIZE
 from exports.models import ExportedContacts
 
-# `first_revision` is ignored: a new name at a new address may be a marriage, and nobody may be sent twice.
-# The planner takes "= 1" for a rare match, and so always hashes a subquery of these contacts.
-_WAS_SENT: Final = sql.SQL("""
-coalesce(get_bit({members}, (array_position({parts}::int[], (contact.id >> 16)::int) - 1) * 65536
-                            + (contact.id & 65535)), 0) = 1""")
 # Deleted contacts count too: a CRM may have merged the one that was sent into another of its household.
 _OF_SENT: Final = sql.SQL("FROM contacts contact WHERE contact.tenant_id = {} AND {} AND {} IS NOT NULL")
 _SHARES_KEY: Final = sql.SQL("coalesce({own_key} IN (SELECT {key} {of_sent}), false)")
@@ -71,11 +66,12 @@ class SentContacts:
 
     @cached_property
     def _was_sent(self) -> sql.Composed:
+        # `first_revision` is ignored: a new name at a new address may be a marriage, and nobody may be sent twice.
         union: dict[int, int] = defaultdict(int)
         bitmaps = ExportedContacts.objects.filter(attempt_id__in=self.attempt_ids)
         for part, members in bitmaps.values_list("part", "members").iterator(chunk_size=500):
             union[part] |= int.from_bytes(members)
-        return _WAS_SENT.format(
+        return IS_MEMBER.format(
             parts=list(union),
             members=b"".join(bits.to_bytes(PART_SIZE // 8) for bits in union.values()),
         )
