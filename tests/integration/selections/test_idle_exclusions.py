@@ -82,9 +82,22 @@ def test_editor_approval_and_review_warn_of_exclusions_that_match_nobody(tagged:
         assert (
             "No contact has “Do not mail” in Tags, so nobody is left out for that. "
             "No contact has “Bon” in City, so nobody is left out for that. "
-            "No contact is on the list “Strangers”, so it leaves nobody out."
+            "No contact is on the list “Strangers”, so nobody is left out for that."
         ) in text_of(response)
     assert "No contact " not in text_of(blind.get(editor))
+
+
+@pytest.mark.parametrize("operator", ["not_on_list", "on_list"])
+def test_list_that_was_never_filled_is_said_to_hold_the_export(german_partner: GermanPartner, operator: str) -> None:
+    ListFactory.create(tenant=german_partner.tenant, name="Register")
+    row = {"filters-0-field": ":phone", "filters-0-operator": operator, "filters-0-value": "Register"}
+    user = sign_in_with_all_roles(german_partner.tenant)
+
+    saved = submit_form(user, ADD_SCHEDULE, cron_line="0 6 * * 1", **enter_cities("is", "") | row)
+
+    text = text_of(user.get(saved["Location"]))
+    assert "The list “Register” has not been filled yet, so a safety check will hold the export." in text
+    assert "No contact is on the list" not in text
 
 
 def test_several_tags_in_one_value_are_refused(tagged: GermanPartner) -> None:
