@@ -246,7 +246,7 @@ def _describe_width(column: Column) -> Iterator[str]:
 
 
 _EMPTY_TERMS: Final = {
-    "filters": "None: all contacts are sent",
+    "filters": "None: only objections, and any opt-out fields that apply, leave people out",
     "purposes": "None: every objection applies, but no opt-out field",
     "is_stop_file": "Not answered",
     "order": "By ID",

@@ -722,7 +722,7 @@ def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, de
 
     text = text_of(bob.get(version_url(version)))
     assert "1 → 3 contacts (2 new). Adds Street, Birthday. Removes City. Email: SHA-256 → As imported" in text
-    assert "Conditions Country is DE None: all contacts are sent" in text
+    assert "Conditions Country is DE None: only objections, and any opt-out fields that apply, leave" in text
 
 
 def test_approval_page_opens_even_if_contacts_cannot_be_counted(bob: RoleClient, destination: Destination) -> None:
