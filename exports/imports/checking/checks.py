@@ -13,9 +13,10 @@ from typing import Final
 from uuid import UUID
 
 from django.db.models import Max
+from django.utils.text import get_text_list
 from psycopg import sql
 
-from exports.choices import NAME_ROLES, FieldRole, FieldType, Operator
+from exports.choices import NAME_ROLES, FieldRole, FieldType, Operator, OptOutValue
 from exports.contacts.changes import Saved
 from exports.contacts.conditions import Condition
 from exports.contacts.fields import get_fields, normalized_sql
@@ -51,6 +52,7 @@ MAX_EMPTIED_PERCENT: Final = 40
 MAX_FLIPPED_PERCENT: Final = 20
 """Also the limit for emptying a field that a condition uses."""
 
+_NOT_LEFT_OUT: Final = "no longer be left out because of “{}”"
 _COUNT: Final = sql.SQL("""
 SELECT count(*) FROM (SELECT FROM contacts contact
                       WHERE tenant_id = {tenant} AND external_id IS NOT NULL AND {predicate} LIMIT {limit}) matching""")
@@ -83,6 +85,16 @@ class _Shift:
 
 
 @dataclass(slots=True)
+class _Rule:
+    """A condition, and the partners that it selects for. `admitted` says what has changed for those who now meet it."""
+
+    condition: Condition
+    shift: _Shift
+    partners: set[str] = field(default_factory=set)
+    admitted: set[str] = field(default_factory=set)
+
+
+@dataclass(slots=True)
 class _Watch:
     """The changes to one field. `conditions` are those of active contracts and of schedules, keyed by their SQL."""
 
@@ -92,14 +104,25 @@ class _Watch:
     slipped: int = 0
     earlier_dates: int = 0
     later_dates: int = 0
-    conditions: dict[str, _Shift] = field(default_factory=dict)
+    conditions: dict[str, _Rule] = field(default_factory=dict)
     uses: list[FieldUse] = field(default_factory=list)
 
     def add_use(self, use: FieldUse, fields: Fields) -> None:
         for condition in (use.condition, *_split_excluded_tags(use.condition)):
             predicate = compose_entry(condition, fields, use.time_zone)
-            self.conditions[predicate.as_string()] = _Shift(predicate)
+            rule = self.conditions.setdefault(predicate.as_string(), _Rule(condition, _Shift(predicate)))
+            rule.partners.add(use.partner)
         self.uses.append(use)
+
+    def describe_admitted(self, rule: _Rule) -> tuple[str, str]:
+        """Say what changes for the people who begin to meet a condition, and who could then get them."""
+        change, *others = rule.admitted
+        if others:
+            change = _NOT_LEFT_OUT.format(self.contact_field.label)
+        alike = [other for other in self.conditions.values() if other.admitted & rule.admitted]
+        partners = get_text_list(sorted({partner for other in alike for partner in other.partners}), "and")
+        people = "1 person" if rule.shift.began == 1 else f"{rule.shift.began:,} people"
+        return f"{people} would {change}.", f"They could then be sent to {partners}."
 
 
 class Checks:
@@ -177,10 +200,12 @@ class Checks:
             return
 
         values = list(set(chain.from_iterable(relevant)))
-        for shift in watch.conditions.values():
-            is_met = self._evaluate(shift.predicate, watch.contact_field, values)
+        for rule in watch.conditions.values():
+            is_met = self._evaluate(rule.shift.predicate, watch.contact_field, values)
             for change in relevant:
-                shift.count(before=is_met[change.old], after=is_met[change.new], contacts=changes[change])
+                rule.shift.count(before=is_met[change.old], after=is_met[change.new], contacts=changes[change])
+                if is_met[change.new] and not is_met[change.old]:
+                    rule.admitted.add(_name_admission(watch.contact_field, rule.condition, change))
 
     def _evaluate(
         self, predicate: sql.Composable, contact_field: ContactField, values: Sequence[Value]
@@ -276,7 +301,9 @@ class Checks:
             verb = "become invalid"
         main_effect: Effect = "emptied" if emptied >= lost / 2 else "invalid"
         summary = f"“{watch.contact_field.label}” would {verb} for {contacts}."
-        return Risk(RiskKind.CHANGED_VALUES, summary, describe_uses(watch.uses), watch.contact_field.key, main_effect)
+        admitting = next((rule for rule in watch.conditions.values() if rule.admitted), None)
+        note = " ".join(watch.describe_admitted(admitting)) if admitting else describe_uses(watch.uses)
+        return Risk(RiskKind.CHANGED_VALUES, summary, note, watch.contact_field.key, main_effect)
 
     def _check_identity(self, watch: _Watch) -> Risk | None:
         if not _is_identity(watch.contact_field):
@@ -300,16 +327,17 @@ class Checks:
         )
 
     def _check_conditions(self, watch: _Watch) -> Risk | None:
-        for shift in watch.conditions.values():
-            if whole := self._count_if_many(shift.invert(), MAX_FLIPPED_PERCENT):
-                effect = f"{_describe_share(shift.began, whole)} contacts that fail a condition on it would meet it"
+        for rule in watch.conditions.values():
+            shift = rule.shift
+            if self._count_if_many(shift.invert(), MAX_FLIPPED_PERCENT):
+                summary, note = watch.describe_admitted(rule)
             # Few contacts may be in a passing state such as "new lead", so those who leave are compared with everyone.
             elif self._count_if_many(_Shift(sql.SQL("true"), shift.ceased, shift.ceased), MAX_FLIPPED_PERCENT):
-                effect = f"{shift.ceased:,} contacts would no longer meet a condition on it"
+                summary = f"{shift.ceased:,} people could now be left out because of “{watch.contact_field.label}”."
+                note = describe_uses(watch.uses)
             else:
                 continue
-            summary = f"“{watch.contact_field.label}” would change so that {effect}."
-            return Risk(RiskKind.CHANGED_VALUES, summary, describe_uses(watch.uses), watch.contact_field.key, "changed")
+            return Risk(RiskKind.CHANGED_VALUES, summary, note, watch.contact_field.key, "changed")
         return None
 
     def _count_if_many(self, shift: _Shift, percent: int) -> int | None:
@@ -386,6 +414,17 @@ def _count_slipped(changes: Sequence[ValueChange]) -> int:
             runs.append([])
     # Neighbours often share a value by chance, so only different values are evidence.
     return sum(len(run) for run in runs if len(set(run)) >= MIN_AFFECTED)
+
+
+def _name_admission(contact_field: ContactField, condition: Condition, change: ValueChange) -> str:
+    """Complete "They would…" for the people whom a change lets meet a condition."""
+    if contact_field.type == FieldType.BOOLEAN and change.old.normalized == OptOutValue.YES:
+        return f"no longer be marked “{contact_field.label}”"
+    if contact_field.type == FieldType.BOOLEAN and change.new.normalized == OptOutValue.YES:
+        return f"now be marked “{contact_field.label}”"
+    if condition.operator is Operator.HAS_NONE and len(condition.values) == 1 and change.old.normalized:
+        return f"no longer have “{condition.values[0]}” in “{contact_field.label}”"
+    return _NOT_LEFT_OUT.format(contact_field.label)
 
 
 def _split_excluded_tags(condition: Condition) -> list[Condition]:

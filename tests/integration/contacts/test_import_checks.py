@@ -6,11 +6,12 @@ import random
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from datetime import date, timedelta
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
 from django.contrib.auth.models import Permission
-from django.core.management import CommandError
+from django.core.management import CommandError, call_command
 from django.utils import timezone
 from faker import Faker
 
@@ -36,13 +37,14 @@ from tests.support.factories import (
     ApiTestClientFactory,
     ContactFactory,
     ContactFieldFactory,
+    DestinationFactory,
     ExportFactory,
     Recipient,
     RecipientFactory,
     ScheduleFactory,
     UserFactory,
 )
-from tests.support.roles import RoleClient
+from tests.support.roles import RoleClient, role
 from tests.support.safety_checks import release, run
 from tests.support.worker import LocalWorker
 
@@ -172,12 +174,9 @@ WRONG_FILES: dict[str, tuple[Callable[[list[Person]], list[Person]], str]] = {
     "streets sorted": (shift_column("Street"), "“Street” would change for all {size} contacts"),
     "blank opt-outs": (set_column("Opt out", ""), "“Opt out” would be emptied for all {three_tenths} contacts"),
     "reworded opt-outs": (set_column("Opt out", "see note"), "“Opt out” would become invalid for all {three_tenths}"),
-    "opt-outs reset": (
-        set_column("Opt out", "no"),
-        "all {three_tenths} contacts that fail a condition",
-    ),
-    "consent for all": (set_column("Consent", "yes"), "all {three_tenths} contacts that fail a condition on it would"),
-    "consent for none": (set_column("Consent", "no"), "contacts would no longer meet a condition"),
+    "opt-outs reset": (set_column("Opt out", "no"), "{three_tenths} people would no longer be marked “Opt out”. They"),
+    "consent for all": (set_column("Consent", "yes"), "{three_tenths} people would now be marked “Consent”. They"),
+    "consent for none": (set_column("Consent", "no"), "people could now be left out because of “Consent”"),
     "blank cities": (set_column("City", ""), "“City” would be emptied for all {size} contacts"),
     "many more": (lambda people: Crm(len(people) * 7).people, "would add"),
 }
@@ -237,7 +236,42 @@ def test_renamed_tag_that_only_a_schedule_tests_is_noticed(destination: Destinat
     save_selection(selection)
     ScheduleFactory.create(destination=destination, selection=selection)
 
-    assert f"A schedule for {destination.name} depends on this field" in import_waiting(tenant, write("no mail"))
+    warning = f"5 people would no longer have “do not mail” in “Tags”. They could then be sent to {destination.name}."
+    assert warning in import_waiting(tenant, write("no mail"))
+
+
+@pytest.mark.parametrize(
+    ("key", "old", "new", "change"),
+    [
+        ("deceased", "yes", "no", "no longer be marked “Deceased”"),
+        ("deceased", "yes", "", "no longer be marked “Deceased”"),
+        ("segment", "lapsed", "active", "no longer be left out because of “Segment”"),
+    ],
+)
+def test_page_command_and_api_say_who_could_get_the_people_that_a_field_kept_out(
+    tenant: Tenant, tmp_path: Path, *, key: str, old: str, new: str, change: str
+) -> None:
+    def write(value: str) -> str:
+        return f"id,{key}\n" + "".join(f"c{n},{value if n < 6 else ''}\n" for n in range(20))
+
+    ContactFieldFactory.create(tenant=tenant, key="deceased", label="Deceased", type="boolean")
+    ContactFieldFactory.create(tenant=tenant, key="segment", label="Segment", type="text")
+    import_text(tenant, write(old), "--confirm")
+    for name, operator in (("Print shop", "is_not"), ("Agency", "is_not"), ("Screening", "is")):
+        filters = [{"field": key, "operator": operator, "values": [old], "include_empty": True}]
+        DestinationFactory.create(tenant=tenant, name=name, approved=True, terms={"filters": filters})
+    headers = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT]).headers
+
+    (file := tmp_path / "crm.csv").write_text(write(new))
+    with pytest.raises(CommandError), role("api"):
+        call_command("import_contacts", file, "--tenant", tenant.slug, stdout=(output := io.StringIO()))
+    url = RoleClient().post("/api/v1/imports/", write(new), "text/csv", headers=headers)["Location"]
+    run_imports()
+
+    warning = f"6 people would {change}. They could then be sent to Agency and Print shop."
+    assert warning in output.getvalue()
+    assert warning in RoleClient().get(url, headers=headers).json()["detail"]
+    assert warning in text_of(sign_in_as("Contact managers", tenant).get(f"/admin/imports/{get_latest().id}/"))
 
 
 def test_id_that_lost_its_zeros_is_noticed(tenant: Tenant) -> None:
@@ -445,7 +479,7 @@ def test_preview_has_a_line_per_column_and_examples_only_for_contact_viewers(rec
     for text in (
         "Import anyway Change mapping Cancel import",
         "“Opt out” would be emptied for all 200 contacts that have a value.",
-        f"{recipient.destination.name}\N{RIGHT SINGLE QUOTATION MARK}s contract depends on this field.",
+        f"200 people would no longer be marked “Opt out”. They could then be sent to {recipient.destination.name}.",
         "UTF-8, semicolon",
         "Opt out Opt out - 200 - line 2: Yes → empty",
         "Mailing Street Street 1 - - line 152: 4 Elm Row → 19 Canal Side",
