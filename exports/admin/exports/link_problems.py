@@ -9,6 +9,7 @@ from exports.admin.base.access import may
 from exports.admin.base.views import AttentionItem
 from exports.admin.exports.urls import export_url
 from exports.queries.attention import MAX_STUCK
+from exports.queries.history import load_history
 from exports.queries.uncollected import find_uncollected, find_unmailed
 from exports.states import Status
 
@@ -24,9 +25,13 @@ def list_link_problems(request: HttpRequest, scope: TenantScope) -> Iterator[Att
         )
 
     for job in find_uncollected(scope)[:MAX_STUCK]:
-        fate = (
-            "was rejected, so there was no file" if job.status == Status.REJECTED else "had a file that nobody fetched"
-        )
+        if job.status == Status.REJECTED:
+            fate = "was rejected, so there was no file"
+        elif job.is_gone:
+            fate = "had a file that nobody fetched"
+        else:
+            deed = "objected" if load_history(job).is_objected_to else "opted out"
+            fate = f"cannot be downloaded, because someone in its file has {deed} since it was built"
         summary = f"“{job.name}” {fate}." if job.name else f"An export {fate}."
         step = (
             ("Run again", export_url(job.id, "again"))

@@ -395,7 +395,34 @@ def erase_ann(shop, job):
     erase(shop.tenant, external_id="ann")
 
 
-@pytest.mark.parametrize("lose", [let_link_expire, let_file_expire, erase_ann])
+def let_ann_object(shop, job):
+    shop.pia.come()
+    shop.work(job)
+    suppress(shop.tenant, external_id="ann")
+
+
+def test_file_that_an_objection_blocks_needs_attention_at_once(shop, job):
+    operator = shop.sign_in_as("Export operators")
+    shop.pia.come()
+    shop.work(job)
+    assert "Not collected" not in text_of(operator.get(ATTENTION))
+
+    suppress(shop.tenant, external_id="ann")
+
+    assert "cannot be downloaded, because someone in its file has objected" in text_of(operator.get(ATTENTION))
+
+
+def test_objection_after_the_download_needs_no_new_export(shop, job):
+    shop.pia.come()
+    shop.work(job)
+    shop.pia.download()
+
+    suppress(shop.tenant, external_id="ann")
+
+    assert "Not collected" not in text_of(shop.sign_in_as("Export operators").get(ATTENTION))
+
+
+@pytest.mark.parametrize("lose", [let_link_expire, let_file_expire, erase_ann, let_ann_object])
 def test_uncollected_export_needs_attention_until_it_is_run_again(shop, job, lose):
     operator = shop.sign_in_as("Export operators")
     lose(shop, job)
@@ -428,7 +455,7 @@ def test_export_for_other_people_hides_no_uncollected_one(shop):
     assert "Not collected" in text_of(shop.sign_in_as("Export operators").get(ATTENTION))
 
 
-@pytest.mark.parametrize("lose", [let_link_expire, let_file_expire])
+@pytest.mark.parametrize("lose", [let_link_expire, let_file_expire, let_ann_object])
 def test_uncollected_export_can_be_dismissed(shop, job, lose):
     user = sign_in_with_all_roles(shop.tenant)
     lose(shop, job)
