@@ -50,6 +50,7 @@ class FileRow(NamedTuple):
     sent: str
     file: str
     detail: str
+    is_replacement: bool
 
 
 @dataclass(frozen=True)
@@ -84,7 +85,8 @@ class FileCard:
 def describe_file(history: History, detail: str = "", page: str = "change") -> FileRow:
     job = history.job
     sent = f"sent {partner_message.describe_sending_time(job)}" if job.delivery_authorized_at else ""
-    return FileRow(history.name or "Export", export_url(job.id, page), sent, partner_message.file_tag(history), detail)
+    file = partner_message.file_tag(history)
+    return FileRow(history.name or "Export", export_url(job.id, page), sent, file, detail, bool(job.replaces_job_id))
 
 
 def list_preview_cards(request: HttpRequest, exports: Sequence[ProposedExport]) -> list[FileCard]:

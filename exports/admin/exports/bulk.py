@@ -50,6 +50,7 @@ from exports.admin.base.views import Notice, Page, RecordType, reject_null_chara
 from exports.admin.exports.bulk_cancel import (
     ProspectGroup,
     Row,
+    announce_withdrawals,
     group_by_prospect,
     list_missed_replacements,
     list_recalled,
@@ -114,7 +115,7 @@ RESULTS: dict[str, str] = {
     ALREADY_REPLACED: "Already replaced; nothing was changed",
     NOT_REPLACEABLE: "Cannot be replaced; nothing was changed",
     NEEDS_APPROVER: "May have arrived, so only an approver can replace it",
-    SAME_MAILING: "Skipped, because another export is for the same people",
+    SAME_MAILING: "Skipped, because another export has the same selection",
     GIVEN_UP: "Skipped, because it was dismissed. Its own page says why",
     DISPUTED: "Skipped, because its record is disputed. Review it individually",
     CANCELLED_TOO_LATE: "Skipped, because someone tried to cancel it. Review it individually",
@@ -261,11 +262,13 @@ class BulkView(BulkPage):
 
         results = [] if left else _list_results(self.request, action, MAX_SHOWN)
         too_late = self.jobs.filter(id__in=action.items.filter(outcome=CancellationOutcome.TOO_LATE).values("job_id"))
+        ended = action.items.filter(outcome=CancellationOutcome.ALREADY_ENDED).values("job_id")
         has_cancelled = not left and not counts.keys().isdisjoint(CancellationOutcome)
         return self.render_template(
             "admin/exports/bulk/progress.html",
             recalled=list_recalled(self.request, too_late) if CancellationOutcome.TOO_LATE in counts else None,
             replaced=list_missed_replacements(self.request, self.jobs) if has_cancelled else None,
+            withdrawal=announce_withdrawals(self.jobs.filter(id__in=ended)) if has_cancelled else "",
             total=left + sum(counts.values()),
             left=left,
             outage=_find_outage() if left else None,
@@ -420,6 +423,7 @@ class Result:
     outcome: str | None
     name: str | None
     created_at: datetime
+    original_id: UUID | None
 
     @property
     def text(self) -> str:
@@ -445,6 +449,7 @@ def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = 
         "outcome",
         "name",
         "job__created_at",
+        "job__replaces_job_id",
     )
     return [Result(*row) for row in rows[:limit]]
 

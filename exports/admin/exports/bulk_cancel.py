@@ -11,7 +11,7 @@ from exports.actions.recalls import match_bulk_recalls
 from exports.actions.request_cancellation import IN_TIME, decide
 from exports.admin.base.formats import counted
 from exports.admin.base.lists import PAGE_SIZE
-from exports.admin.exports.banner.phrases import REPEAT_DELETED_CHANGES
+from exports.admin.exports.banner.phrases import REPEAT_DELETED_CHANGES, join_sentences
 from exports.admin.exports.next_steps import list_next_steps
 from exports.admin.exports.partner_message import file_tag, find_contact, name_holder
 from exports.admin.exports.situations import Situation
@@ -95,15 +95,20 @@ def group_by_prospect(request: HttpRequest, jobs: QuerySet[ExportJob]) -> Prospe
     # A replacement that is selected too has a row of its own.
     is_replaced = _has_replacement(ExportJob.objects.exclude(id__in=jobs.values("id")))
     ended = jobs.exclude(is_in_time | is_too_late).exclude(is_replaced)
-    withdrawal = FAILURES_ARE_WITHDRAWN if ended.filter(status=Status.FAILED).exists() else ""
+    replaced = jobs.filter(is_replaced)
+    withdrawal = announce_withdrawals(ended)
     return Prospects(
-        _list_replaced(request, jobs.filter(is_replaced)),
+        _list_replaced(request, replaced, "" if withdrawal else announce_withdrawals(replaced)),
         _list_plainly(request, "Can be cancelled until sending begins", jobs.filter(is_in_time)),
         _list_too_late(request, sent.filter(is_recalled), WILL_ASK_FOR_DELETION),
         _list_plainly(request, "Sent more than 24 hours ago", sent.exclude(is_recalled), ONLY_NOTED),
         _list_plainly(request, "Already ended or stopping", ended, withdrawal),
         total=jobs.count(),
     )
+
+
+def announce_withdrawals(jobs: QuerySet[ExportJob]) -> str:
+    return FAILURES_ARE_WITHDRAWN if jobs.filter(status=Status.FAILED).exists() else ""
 
 
 def list_missed_replacements(request: HttpRequest, jobs: QuerySet[ExportJob]) -> ProspectGroup:
@@ -119,11 +124,12 @@ def _has_replacement(candidates: QuerySet[ExportJob]) -> Exists:
     return Exists(later.filter(_match_outcomes(*IN_TIME, CancellationOutcome.TOO_LATE)))
 
 
-def _list_replaced(request: HttpRequest, jobs: QuerySet[ExportJob]) -> ProspectGroup:
+def _list_replaced(request: HttpRequest, jobs: QuerySet[ExportJob], withdrawal: str = "") -> ProspectGroup:
     rows = []
     for steps in list_next_steps(request, _list_newest(jobs)):
         rows.append(Row(steps.situation, (_advise_on_replacement(steps.situation.same_key[-1]),)))
-    return ProspectGroup("Replacements that are not cancelled", jobs.count(), rows, NOT_THEIR_REPLACEMENTS)
+    advice = join_sentences(NOT_THEIR_REPLACEMENTS, withdrawal)
+    return ProspectGroup("Replacements that are not cancelled", jobs.count(), rows, advice)
 
 
 def _advise_on_replacement(replacement: Situation) -> str:

@@ -1,5 +1,6 @@
 """A request to cancel that finds nothing left to stop withdraws the mailing, so no page suggests sending it."""
 
+import re
 from typing import Any
 from unittest.mock import patch
 from uuid import UUID, uuid4
@@ -148,6 +149,23 @@ def test_failure_that_was_cancelled_with_others_stays_listed_and_can_be_replaced
     run_queued_exports(shop.worker)
 
     assert list(shop.read_files()) == [f"contacts-{failure.delivery_key}.csv"]
+
+
+@pytest.mark.parametrize("is_replacement_selected", [True, False])
+def test_cancelling_several_tags_a_replacement_and_announces_the_withdrawal(
+    operator: RoleClient, failure: ExportJob, *, is_replacement_selected: bool
+) -> None:
+    replacement = ExportFactory.create(original=failure)
+    selected = [failure.id, replacement.id] if is_replacement_selected else [failure.id]
+    path = operator.post(f"{EXPORTS}many/?kind=cancel", {"job": selected})["Location"]
+
+    plan = operator.get(path)
+    submit_form(operator, path)
+    run_bulk_actions()
+
+    for page in (plan, operator.get(path)):
+        assert text_of(page).count("will count as withdrawn") == 1
+        assert len(re.findall(r"\bReplacement\b", text_of(page))) == is_replacement_selected
 
 
 def test_request_counts_again_after_a_replacement(operator: RoleClient, failure: ExportJob) -> None:
