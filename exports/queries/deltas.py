@@ -6,6 +6,7 @@ from enum import Enum, auto
 from uuid import UUID
 
 from django.db.models import Case, Exists, Min, OuterRef, Q, Subquery, When
+from django.db.models.functions import Coalesce
 
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
@@ -48,11 +49,15 @@ def is_paused(partner: Destination) -> bool:
 
 
 def find_next_run(partner: Destination) -> datetime | None:
-    """Return when a partner's next file can be built without anyone's click. The time is past if an export waits."""
+    """Return when a partner's next file can be built without anyone's click. The time is past if an export is due."""
     if not partner.is_enabled or is_paused(partner):
         return None
-    waiting = ExportJob.objects.filter(destination_id=partner.id, status__in=(Status.QUEUED, Status.RUNNING))
-    times = (waiting.aggregate(at=Min("created_at"))["at"], partner.schedules.aggregate(at=Min("next_run_at"))["at"])
+    delays = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED, ended_at=None)
+    start = Coalesce(Subquery(delays.order_by("-until").values("until")[:1]), "created_at")
+    waiting = ExportJob.objects.filter(
+        destination_id=partner.id, status__in=(Status.QUEUED, Status.RUNNING), stop_request_id=None
+    )
+    times = (waiting.aggregate(at=Min(start))["at"], partner.schedules.aggregate(at=Min("next_run_at"))["at"])
     return min(filter(None, times), default=None)
 
 

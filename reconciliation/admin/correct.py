@@ -1,5 +1,6 @@
 """The pages for an outcome that may have been recorded wrongly (invariant I6)."""
 
+from collections.abc import Mapping
 from typing import Any, Final
 
 from django.http import HttpRequest
@@ -23,6 +24,13 @@ from reconciliation.case import describe_needed_proof
 from reconciliation.corrections import accepts_unproved_answer
 
 CANNOT_SEND: Final = "Nothing can be sent to this partner at present."
+
+_OTHER_FATES: Final[Mapping[str, str]] = {
+    Status.COMPLETED: "is recorded as delivered",
+    Status.OUTCOME_UNKNOWN: "may have arrived",
+    Status.FAILED: "has found that the first file arrived",
+}
+"""Why another replacement stands in the way of a correction, once it has ended."""
 
 
 class CorrectView(AnswerPage):
@@ -154,7 +162,7 @@ def _find_record_obstacle(history: History) -> Notice | None:
         return Notice("grey", "This export cannot be marked as delivered.", (note,))
     if job.replaces_job_id and (other := find_other_replacement(job)):
         sentence = "Because of another replacement, this one cannot be marked as delivered."
-        note = "That replacement is in progress, may have arrived, or has found that the first file arrived."
+        note = f"That replacement {_OTHER_FATES.get(other.status, 'is in progress')}."
         return Notice("amber", sentence, (note,), (("Open that replacement", export_url(other.id)),))
     return None
 

@@ -49,7 +49,7 @@ from exports.files.selections import check_selection
 from exports.models import CreationRequest, Destination, ExportJob, TermsChange
 from exports.queries.evidence_text import format_actor
 from exports.queries.mailings import Mailing
-from exports.states import Status
+from exports.states import TERMINAL, Status
 
 MAX_VERSION = 2_147_483_647
 
@@ -209,7 +209,7 @@ class TermsView(ExportAction):
                 change.reason or "—",
             )
         if job.status != Status.QUEUED:
-            return "It has started or ended meanwhile."
+            return "It has ended meanwhile." if job.status in TERMINAL else "It has started meanwhile."
         if obstacle := _find_obstacle(job, has_choice=True):
             return obstacle
         return "That partner is no longer enabled."

@@ -260,7 +260,7 @@ def test_resuming_a_disabled_partner_rejects_its_export(
     shown = read_and_submit(administrator, end_url(HoldCause.PAUSED))
 
     assert series.run(job).status == Status.REJECTED
-    assert "An export is rejected instead if its partner is still disabled" in shown
+    assert "An export is rejected instead if its partner is still disabled." in shown
 
 
 def test_released_export_still_waits_for_a_pause(series: ExportSeries, operator: RoleClient) -> None:

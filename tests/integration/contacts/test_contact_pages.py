@@ -404,7 +404,7 @@ def test_preview_offers_its_problem_rows_their_fix_and_the_contacts_to_delete(
     assert viewer.get(f"{url}problem-rows/").status_code == 403
     assert "gone" not in text_of(viewer.get(url))
     submit_form(manager, url, action="cancel")
-    assert "its file has been deleted" in text_of(manager.get(f"{url}problem-rows/"))
+    assert "This import has ended, so its file has been deleted" in text_of(manager.get(f"{url}problem-rows/"))
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,7 @@ from exports.queries.recipients import RecipientsUnknownError, Tally, stream_rec
 from exports.states import Status
 from tests.support import decisions, transitions
 from tests.support.console.banners import fetch_page
-from tests.support.console.pages import sign_in_as, text_of
+from tests.support.console.pages import sign_in_as, sign_in_with_all_roles, text_of
 from tests.support.console.query_plans import capture_queries
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
@@ -203,6 +203,9 @@ def test_file_that_the_partner_rejects_or_denies_is_disputed(shop: LetterShop, o
     transitions.append_evidence(job, rejection if objection == "rejection" else decisions.build_denial(job))
 
     assert set(read(job, "status")) == {"Disputed"}
+    page = text_of(sign_in_with_all_roles(job.tenant).get(recipients_url(job)))
+    assert ("has rejected this file" in page) == (objection == "rejection")
+    assert ("is disputed" in page) == (objection == "denial")
 
 
 def test_rejected_file_with_an_unknown_outcome_is_disputed(recipient: Recipient, local_worker: LocalWorker) -> None:

@@ -137,7 +137,7 @@ def test_blocked_access_keeps_our_sighting_in_view(staff: RoleClient, approved_d
     denial = read_choice(staff.get(export_url(job.id, "reconcile")), "missing")
 
     assert denial.button == SAVE
-    assert "we saw one there" in denial.warnings
+    assert "We saw a file there earlier." in denial.warnings
 
 
 def test_no_after_a_yes_leads_to_no_second_file(tenant: Tenant, approved_destination: Destination) -> None:

@@ -167,7 +167,7 @@ def test_second_mailing_for_the_same_people_needs_a_tick(
 
     operator.post(url, tick(page, send="on" if is_ticked else ""))
 
-    assert "Same people as “Magazine”." in text_of(page)
+    assert "Same selection as “Magazine”." in text_of(page)
     assert run_and_list_replaced() == ({raffle.id, magazine.id} if is_ticked else {magazine.id})
 
 
@@ -198,7 +198,7 @@ def test_tick_covers_no_export_of_the_same_mailing_that_the_form_missed(
     operator.post(url, tick(operator.get(url)))
 
     assert run_and_list_replaced() == set()
-    assert "1 Skipped, because another export is for the same people" in text_of(operator.get(url))
+    assert "1 Skipped, because another export has the same selection" in text_of(operator.get(url))
 
 
 def test_tick_covers_no_export_that_joined_its_group_later(

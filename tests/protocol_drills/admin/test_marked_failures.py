@@ -33,7 +33,7 @@ from tests.support.transitions import backdate_history
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 START = f"{EXPORTS}start/"
-MARKED = "A file for the same people was marked as not delivered"
+MARKED = "A file with the same selection was marked as not delivered"
 
 Create = Callable[[Destination], object]
 
@@ -120,7 +120,10 @@ def test_denied_delta_repeats_nothing(operator: RoleClient, tenant: Tenant) -> N
     [
         (situations.unknown, "may already have this mailing"),
         (histories.queued, "is already in progress"),
-        (lambda partner: ExportFactory.create(destination=partner, completed=True, name="Raffle"), "“Raffle” is for"),
+        (
+            lambda partner: ExportFactory.create(destination=partner, completed=True, name="Raffle"),
+            "“Raffle” has the same selection",
+        ),
     ],
     ids=["unknown", "waiting", "delivered under another name"],
 )

@@ -110,7 +110,7 @@ def test_failed_campaign_is_replaced_although_another_went_to_the_same_people(
     refused = submit_form(omar, url, reason="fixed")
     assert (refused.status_code, find_suggested(refused)) == (409, {})
     for text in (text_of(page), text_of(refused)):
-        assert "“Raffle tickets” is for the same people as “Winter magazine”." in text
+        assert "“Raffle tickets” has the same selection as “Winter magazine”." in text
         assert "this mailing" not in text.lower()
 
     omar.post(url, fields_of(refused) | TICKED)
@@ -178,7 +178,7 @@ def test_new_export_asks_on_submission_and_keeps_the_input(
     entered = fields_of(page) | {"name": "Raffle"} | EVERYONE
 
     question = operator.post(START, entered | CONFIRMED)
-    assert "“Magazine” is for the same people as “Raffle”." in text_of(question)
+    assert "“Magazine” has the same selection as “Raffle”." in text_of(question)
     assert fields_of(operator.post(START, fields_of(question) | {CHANGE: "yes"})) == entered
     assert ExportJob.objects.count() == 1
 
@@ -306,7 +306,7 @@ def test_releasing_a_hold_checks_the_mailing(operator: RoleClient, approved_dest
 def test_bulk_replacement_sends_a_mailing_once(operator: RoleClient, approved_destination: Destination) -> None:
     ExportFactory.create_batch(3, destination=approved_destination, failed=True)
     plan = operator.post(f"{EXPORTS}many/?kind=replace&matching=yes")["Location"]
-    expected = "2 Skipped, because another export is for the same people"
+    expected = "2 Skipped, because another export has the same selection"
     assert "Send 1 replacement Back" in text_of(operator.get(plan))
 
     submit_form(operator, plan, reason="fixed")

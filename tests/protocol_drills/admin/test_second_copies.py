@@ -32,7 +32,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 START = f"{EXPORTS}start/"
 NAME = "Spring appeal"
-MARKED = "A file for the same people was marked as not delivered"
+MARKED = "A file with the same selection was marked as not delivered"
 DELIVERED = "already has this mailing"
 
 
@@ -190,4 +190,4 @@ def test_replacing_several_sends_no_denied_mailing_unasked(operator, approved_de
     if selects_denied:
         assert "Another export of this mailing may have arrived" in plan
     else:
-        assert "Skipped, because another export is for the same people" in text_of(operator.get(url))
+        assert "Skipped, because another export has the same selection" in text_of(operator.get(url))

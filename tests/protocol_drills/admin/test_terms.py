@@ -131,6 +131,8 @@ def test_partner_cannot_be_changed_after_export_leaves_the_queue(
 
     assert "We are preparing the file Nothing has been sent yet." in submit_conflicting(operator, started, pages[0])
     assert "Cancelled before sending began" in submit_conflicting(operator, ended, pages[1])
+    assert "It has started meanwhile." in submit_conflicting(operator, started, pages[0])
+    assert "It has ended meanwhile." in submit_conflicting(operator, ended, pages[1])
 
 
 def test_changing_the_partner_can_be_retried_after_a_lock_timeout(

@@ -201,7 +201,7 @@ def test_new_export_asks_before_it_sends_a_second_copy_of_a_denied_file(
     question = submit_form(operator, START, confirmed="yes", **EVERYONE)
 
     assert count_copies(server, operator, local_worker) == 1
-    assert "A file for the same people was marked as not delivered" in text_of(question)
+    assert "A file with the same selection was marked as not delivered" in text_of(question)
     assert find_suggested(question) == {"Open the earlier export": export_url(job.id)}
 
 

@@ -192,7 +192,7 @@ def test_sending_page_asks_before_it_repeats_a_part(send_part: SendPart, *, is_a
 
     question = submit_form(operator, url, confirmed="yes", **EVERYONE)
 
-    assert "Print shop may have loaded a part of a file for the same people" in text_of(question)
+    assert "Print shop may have loaded a part of a file with the same selection" in text_of(question)
     assert ExportJob.objects.count() == 1
 
 

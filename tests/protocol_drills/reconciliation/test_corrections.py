@@ -418,6 +418,7 @@ def test_replacement_is_not_offered_a_correction_once_another_has_found_the_orig
     page = clerk.get(export_url(denied.id, "correct"))
 
     assert "Because of another replacement, this one cannot be marked as delivered." in text_of(page)
+    assert "That replacement has found that the first file arrived." in text_of(page)
     assert read_choice(clerk.get(export_url(denied.id, "answer")), "received").button == "Save the answer"
 
 

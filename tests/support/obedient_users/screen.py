@@ -68,10 +68,10 @@ class Screen(HTMLParser):
     @property
     def asks_about_another_campaign(self) -> bool:
         # The question about a denied file does not say so, but its table has no file of this campaign.
-        is_about_denial = "A file for the same people was marked as not delivered" in self.text
+        is_about_denial = "A file with the same selection was marked as not delivered" in self.text
         is_other_denial = is_about_denial and f"mailing-{fields_of(self.response).get('name')}-" not in self.text
         return (
-            is_other_denial or b"is for the same people as" in self.response.content
+            is_other_denial or b"has the same selection as" in self.response.content
         ) and "action-form" in self.forms
 
     @property
