@@ -32,6 +32,7 @@ from exports.contacts.fields import get_fields
 from exports.contracts.checks import describe_character, find_missing_character
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding, Layout
+from exports.contracts.selection import LetterCase
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError, ExportError
 from exports.files import deltas
 from exports.files.contact_set import ContactSet
@@ -77,7 +78,7 @@ LOCK TABLE contacts IN ACCESS SHARE MODE;
 {queries};
 COMMIT""")
 _FIELDS: Final = """
-SELECT position, key, label, opt_out_value, opt_out_purposes::text
+SELECT position, key, label, role, opt_out_value, opt_out_purposes::text
 FROM contact_fields WHERE tenant_id = %(tenant_id)s::uuid ORDER BY position
 """
 
@@ -150,8 +151,9 @@ def build(
         elif query:
             statements = _compose_full_build(_compose_full_queries(query), _choose_settings(query), attempt_id)
         else:
-            may_test_fields = contract.filters or contract.purposes
-            fields = tuple(execute(_FIELDS, {"tenant_id": tenant_id})) if may_test_fields else ()
+            repairs = any(column.letter_case is LetterCase.REPAIR for column in contract.columns)
+            depends_on_fields = contract.filters or contract.purposes or contract.order or repairs
+            fields = tuple(execute(_FIELDS, {"tenant_id": tenant_id})) if depends_on_fields else ()
             queries = _get_cached_queries(tenant_id, contract, day, contract_id, today, fields)
             statements = _compose_full_build(queries, SETTINGS, attempt_id)
 
@@ -250,7 +252,7 @@ def _get_cached_queries(
 
     Caching is safe, because a contact field's key and type cannot be changed while a contract uses it.
 
-    Three arguments serve only as cache keys. `_fields` has their labels and opt-out marks, which can change.
+    Three arguments serve only as cache keys. `_fields` has their labels, roles and opt-out marks, which can change.
     `_today` is needed because the SQL for a filter such as "within 30 days" depends on the current date.
     `_contract_id` distinguishes versions with identical terms. After a database restore, such versions may need
     different SQL, because a recreated contact field can have a different position.

@@ -6,6 +6,7 @@ regular expression for each cell costs in SQL.
 
 import re
 from collections.abc import Sequence
+from functools import cache
 from typing import Final
 
 MAX_CELL_LENGTH: Final = 32_767
@@ -24,6 +25,13 @@ _PRINTABLE: Final = b"\t" + bytes(range(0x20, 0x7F))
 
 def blank_controls(cell: str) -> str:
     return _IN_CELL.sub(" ", cell)
+
+
+@cache
+def list_unencodable_controls(encoding: str) -> str:
+    """Return the control characters for which COPY would fail, before `join_cells()` can make spaces of them."""
+    controls = _IN_CELL.findall("".join(map(chr, range(ord("\u2029") + 1))))
+    return "".join(control for control in controls if not control.encode(encoding, errors="ignore"))
 
 
 def join_cells(rows: Sequence[memoryview], encoding: str) -> bytes:

@@ -15,7 +15,7 @@ from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding, Layout, LineBreaks
 from exports.contracts.selection import Column, LetterCase
 from exports.errors import SelectionError
-from exports.files.cells import CONTROL_CHARACTER
+from exports.files.cells import CONTROL_CHARACTER, list_unencodable_controls
 from exports.files.conditions import Fields, get_field
 from exports.files.letter_case import compose_case
 from exports.files.transliteration import compose_ascii
@@ -35,6 +35,7 @@ _SPACES: Final = " \t\u00a0"
 _LINE_BREAK: Final = f"[{_BREAKS}]+"
 _BETWEEN_LINES: Final = f"[{_SPACES}]*[{_BREAKS}][{_BREAKS}{_SPACES}]*"
 _LINE_BREAK_REPLACEMENTS: Final = {LineBreaks.SPACE: " ", LineBreaks.COMMA: ", "}
+_UNLESS_ASCII: Final = sql.SQL("CASE WHEN octet_length({stored}) > length({stored}) THEN {changed} ELSE {value} END")
 
 
 def get_column_fields(column: Column, fields: Fields) -> list[ContactField]:
@@ -137,7 +138,6 @@ def compose_counts(counts: Mapping[str, sql.Composable]) -> sql.Composed:
 def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql.Composable:
     """Return a cell's full text, which is NULL or empty if there is no value."""
     field, *joined = get_column_fields(column, fields)
-    definition = FORMATS[column.format]
     value: sql.Composable
     if joined:
         parts = sql.SQL(", ").join(
@@ -152,30 +152,38 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
         else:
             value = sql.SQL("{}[{}]").format(lines, column.line)
     else:
-        template = definition.sql(column.value) if callable(definition.sql) else definition.sql
-        value = sql.SQL(template).format(*column.words, value=normalized_sql(field), stored=_compose_stored(field))
+        value = compose_format(column, field)
 
-    if definition.is_free_text:
+    if FORMATS[column.format].is_free_text:
         if not joined:
             value = _respell(value, field, column, contract)
         if contract.encoding is not Encoding.ASCII and (column.max_length or not contract.encoding.is_utf_8):
             value = _compose_nfc(value, [field, *joined])
-        if replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks):
-            value = sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)
+        value = replace_line_breaks(value, contract)
+        if contract.layout is not Layout.CSV and (controls := list_unencodable_controls(contract.encoding)):
+            blanked = sql.SQL("regexp_replace({}, {}, ' ', 'g')").format(value, f"[{controls}]")
+            value = _UNLESS_ASCII.format(stored=_join_stored([field, *joined]), changed=blanked, value=value)
     if field.type == FieldType.NUMBER and not joined:
         is_number = sql.SQL("{} IS NOT NULL AND {} ~ {}").format(normalized_sql(field), value, _SIGNED_NUMBER)
         return _escape_formula(value, contract, unless=is_number)
     return _escape_formula(value, contract)
 
 
+def compose_format(column: Column, field: ContactField) -> sql.Composed:
+    """Return a field's value in a column's format, before it is respelled, joined or cut."""
+    definition = FORMATS[column.format].sql
+    template = definition(column.value) if callable(definition) else definition
+    return sql.SQL(template).format(*column.words, value=normalized_sql(field), stored=_compose_stored(field))
+
+
 def _respell(value: sql.Composable, field: ContactField, column: Column, contract: ContentTerms) -> sql.Composable:
     # In ASCII, ЖУКОВ becomes ZhUKOV. That is no longer all in one case, and not yet in upper case.
     if column.letter_case is LetterCase.REPAIR:
-        return _transliterate(compose_case(value, column.letter_case), field, contract)
-    return compose_case(_transliterate(value, field, contract), column.letter_case)
+        return transliterate(compose_case(value, column.letter_case, field.role), field, contract)
+    return compose_case(transliterate(value, field, contract), column.letter_case, field.role)
 
 
-def _transliterate(value: sql.Composable, field: ContactField, contract: ContentTerms) -> sql.Composable:
+def transliterate(value: sql.Composable, field: ContactField, contract: ContentTerms) -> sql.Composable:
     # In another spelling, an ID or an email address would be someone else's.
     is_identifier = field.key == EXTERNAL_ID or field.type == FieldType.EMAIL
     if contract.encoding is Encoding.ASCII and not is_identifier:
@@ -183,17 +191,25 @@ def _transliterate(value: sql.Composable, field: ContactField, contract: Content
     return value
 
 
+def replace_line_breaks(value: sql.Composable, contract: ContentTerms) -> sql.Composable:
+    if replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks):
+        return sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)
+    return value
+
+
 def _compose_nfc(value: sql.Composable, fields: list[ContactField]) -> sql.Composed:
     """Join letters with their combining accents, which a cut would drop and a one-byte encoding lacks."""
-    stored = sql.SQL(", ").join(original_sql(field) for field in fields)
-    if len(fields) > 1:
-        stored = sql.SQL("concat({})").format(stored)
     # Most values are ASCII. The limit is needed because sorting a run of accents takes quadratic time.
     template = sql.SQL(
         "CASE WHEN octet_length({stored}) BETWEEN length({stored}) + 1 AND {limit} "
         "THEN normalize({value}) ELSE {value} END"
     )
-    return template.format(stored=stored, value=value, limit=_MAX_NFC_BYTES)
+    return template.format(stored=_join_stored(fields), value=value, limit=_MAX_NFC_BYTES)
+
+
+def _join_stored(fields: list[ContactField]) -> sql.Composable:
+    stored = sql.SQL(", ").join(original_sql(field) for field in fields)
+    return sql.SQL("concat({})").format(stored) if len(fields) > 1 else stored
 
 
 def _compose_stored(field: ContactField) -> sql.Composed:

@@ -18,7 +18,8 @@ _VARIANTS: Final = {
     " ": "\u00a0\u2007\u2009\u202f",  # no-break and thin spaces
     "-": "\u2010\u2011\u2013",  # hyphens, and the dash that a word processor makes of one
 }
-_TO_PLAIN: Final = str.maketrans({variant: plain for plain, variants in _VARIANTS.items() for variant in variants})
+PLAIN_MARKS: Final = {variant: plain for plain, variants in _VARIANTS.items() for variant in variants}
+_TO_PLAIN: Final = str.maketrans(PLAIN_MARKS)
 # Most values are ASCII, and translate() is slow.
 _PLAIN: Final = sql.SQL("CASE WHEN octet_length({0}) = length({0}) THEN {0} ELSE translate({0}, {1}, {2}) END")
 
