@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from functools import partial
 from typing import Final
-from uuid import uuid4
+from uuid import NIL, uuid4
 
 from exports.delivery.evidence import Reply, ServerResponse
 from exports.errors import PartnerUnavailableError
@@ -32,11 +32,14 @@ def _put_notice(session: SftpSession, terms: SftpTerms, name: str, body: bytes) 
     else:
         response = _upload_and_rename(session, terms, name, body)
     if response.reply is not Reply.ACCEPTED:
-        raise PartnerUnavailableError(f"The partner's server did not accept the file: {response.text}")
+        raise PartnerUnavailableError(f"The partner's server did not accept the file (“{response.text}”).")
 
 
 def _upload_and_rename(session: SftpSession, terms: SftpTerms, name: str, body: bytes) -> ServerResponse:
-    temporary = make_temporary_name(terms, name, uuid4(), 1)
+    # Every try uses one name, and so removes what an interrupted one has left. Some servers forbid reopening a file.
+    temporary = make_temporary_name(terms, name, NIL if terms.may_remove else uuid4(), 1)
+    if terms.may_remove:
+        session.remove(temporary, terms.temporary_folder)
     response = session.put(temporary, terms.temporary_folder, io.BytesIO(body), len(body), replace=True)
     if response.reply is Reply.ACCEPTED:
         response = retry_rename(session, terms, temporary, name, lambda: session.rename(temporary, name))
