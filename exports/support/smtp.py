@@ -1,4 +1,4 @@
-"""SMTP clients that have a total timeout, and greet the server with a name that it accepts.
+"""SMTP clients that cannot wait for ever, and greet the server with a name that it accepts.
 
 smtplib's timeout applies to each socket operation separately, so a server that responds slowly could otherwise block
 a worker forever.
@@ -8,6 +8,8 @@ import smtplib
 import socket
 import threading
 from base64 import b64encode
+from collections.abc import Callable
+from contextvars import ContextVar
 from ipaddress import IPv6Address, ip_address
 from typing import Any, Final
 from urllib.parse import urlsplit
@@ -18,7 +20,10 @@ from exports.support.domains import encode_domain
 from exports.support.network import shut_down
 
 TIMEOUT_SECONDS: Final = 15.0
-"""The total time for connecting and handing over the message."""
+"""The total time for connecting and handing over the message's first block, which is all of most messages."""
+BLOCK_BYTES: Final = 64 * 1024
+BLOCK_TIMEOUT_SECONDS: Final = 180.0
+"""The time for each further block, as in RFC 5321, 4.5.3.2.5. A large message can take any time on a slow line."""
 ANSWER_TIMEOUT_SECONDS: Final = 45.0
 """The further time for the answer to the finished message.
 
@@ -27,6 +32,9 @@ The server may scan the message first. It keeps it even if we stop waiting, so e
 _AUTHENTICATED: Final = 235
 _CHALLENGE: Final = 334
 _START_MAIL_INPUT: Final = 354
+
+before_further_block: Final[ContextVar[Callable[[], None]]] = ContextVar("before_further_block", default=lambda: None)
+"""The function with which the sender of a large message keeps its lease."""
 
 
 def _get_greeting_name() -> str | None:
@@ -88,6 +96,17 @@ class Client(smtplib.SMTP):
         if code != _AUTHENTICATED:
             raise smtplib.SMTPAuthenticationError(code, text)
         return code, text
+
+    def send(self, content: Any) -> None:
+        super().send(content[:BLOCK_BYTES])
+        for start in range(BLOCK_BYTES, len(content), BLOCK_BYTES):
+            self._timer.cancel()
+            before_further_block.get()()
+            if self.sock:
+                self.sock.settimeout(BLOCK_TIMEOUT_SECONDS)
+                # Megabytes that wait in the kernel's buffer would use up the time for the answer.
+                self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, BLOCK_BYTES)
+            super().send(content[start : start + BLOCK_BYTES])
 
     def getreply(self) -> tuple[int, bytes]:
         # smtplib's `data()` sends the message and reads the answer in one call, so only the previous reply tells.
