@@ -16,6 +16,7 @@ from exports.conf import get_settings
 from exports.errors import ExportError
 from exports.support.http_client import Exchange, split_url
 from exports.support.network import AddressError
+from exports.support.printable import get_reason
 
 TIMEOUT_SECONDS: Final = 15.0
 """The total time allowed for one webhook request.
@@ -62,7 +63,7 @@ class Receiver:
         except AddressError as error:
             raise NotificationError(str(error)) from error
         except OSError as error:
-            raise NotificationError(f"No complete response was received ({error}).") from error
+            raise NotificationError(f"No complete response was received ({get_reason(error)}).") from error
         _check_status(response)
 
     def _send_request(self, body: bytes, headers: dict[str, str]) -> HTTPResponse:

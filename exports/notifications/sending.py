@@ -45,6 +45,7 @@ from exports.notifications.subscribe import AUTH_BACKEND, list_due_defaults, upd
 from exports.notifications.topics import list_topics
 from exports.support.credentials import SecretError, decrypt
 from exports.support.failpoints import failpoint
+from exports.support.mail_errors import explain_mail_failure
 from exports.support.printable import make_printable
 
 logger = logging.getLogger(__name__)
@@ -160,7 +161,7 @@ def send_next(tenant_id: UUID | None = None) -> bool:
             events = _send(subscription, events)
             failpoint("notification.before")
     except (NotificationError, SecretError, OSError) as error:  # smtplib's errors are OSErrors
-        problem = make_printable(str(error))
+        problem = explain_mail_failure(error) if isinstance(error, OSError) else make_printable(str(error))
         if isinstance(error, NotificationError):
             retry_after = error.retry_after
         is_gone = isinstance(error, ReceiverGoneError)

@@ -21,10 +21,10 @@ from django.db.models.functions import Now
 from exports.background.backlogs import halve, isolate_failures, lock_next, select_unlocked
 from exports.contracts.contract import Contract
 from exports.contracts.versions import load_versions
-from exports.errors import ExportError, describe_internal_error, redact
+from exports.errors import ExportError, PartnerUnavailableError, describe_internal_error, redact
 from exports.models import Channel, Destination, PrivacyNotice, PrivacyRequest, Subscription
 from exports.models.base import ClockTimestamp
-from exports.notifications.connections import Receiver
+from exports.notifications.connections import NotificationError, Receiver
 from exports.notifications.sending import sign
 from exports.privacy.messages import compose_email, divide_among_emails, render_file, render_webhook
 from exports.privacy.notices import (
@@ -38,7 +38,9 @@ from exports.privacy.notices import (
     list_contents,
 )
 from exports.queries.rewinds import find_open_rewind
-from exports.support.printable import make_printable, mask
+from exports.support.mail_errors import explain_mail_failure
+from exports.support.printable import get_reason, make_printable, mask
+from exports.support.smtp import before_further_block
 from exports.transports.base import get_transport
 
 logger = logging.getLogger(__name__)
@@ -48,7 +50,11 @@ GATHERING = timedelta(seconds=30)
 MIN_UNDELAYED: Final = 50
 """So many notices that are planned at once come from a file of objections, and need not wait for more."""
 LEASE: Final = timedelta(minutes=5)
-"""How long claimed notices are hidden from other workers. Even less `GATHERING`, this is longer than a turn."""
+"""How long claimed notices are hidden from other workers. Even less `GATHERING`, this is longer than a turn.
+
+Only a large email can take longer, and renews it.
+"""
+RENEWAL_SECONDS: Final = 30.0
 MAX_TURN_SECONDS = 15.0
 """After this time, an account's remaining notices give way to other accounts and to new requests."""
 MAX_TURN_NOTICES: Final = 5_000
@@ -163,16 +169,19 @@ class _Turn:
     def __init__(self, first: PrivacyNotice, contents: list[Content]) -> None:
         self._first: Final = first
         self._unsent: deque[_Message] = deque([contents])
+        self._renewed_at = time.monotonic()
 
     def run(self) -> None:
+        is_email = False
         try:
             destination = self._first.destination
             contract = find_contract(self._first, load_versions(destination))
+            is_email = contract.emails_notices
             self._unsent = deque(_divide(self._unsent[0], contract))
             with _connect(contract, destination) as send:
                 self._send_all(send, contract.notices_to)
         except _SENDING_ERRORS as error:
-            self._postpone(error)
+            self._postpone(error, is_email=is_email)
         except Exception as error:  # noqa: BLE001 - one account must not block the others
             for notice_id in self._list_unsent():
                 _record_fault(notice_id, error)
@@ -186,7 +195,8 @@ class _Turn:
             if not message:
                 continue
             try:
-                send(message)
+                with before_further_block.set(partial(self._renew_lease, message)):
+                    send(message)
             except Exception as error:
                 if len(message) > 1 and _may_depend_on_content(error):
                     self._unsent.extendleft(reversed(halve(message)))
@@ -200,7 +210,12 @@ class _Turn:
                 if time.monotonic() >= deadline:
                     return
 
-    def _postpone(self, error: Exception) -> None:
+    def _renew_lease(self, message: _Message) -> None:
+        if time.monotonic() - self._renewed_at >= RENEWAL_SECONDS:
+            self._renewed_at = time.monotonic()
+            _update([*self._list_unsent(), *(content.notice_id for content in message)], due_at=Now() + LEASE)
+
+    def _postpone(self, error: Exception, *, is_email: bool) -> None:
         """Record the failure of the first unsent message, for all of the account's notices.
 
         Otherwise its timeouts would delay every other partner. The others are due first next time, in case the fault
@@ -209,7 +224,7 @@ class _Turn:
         failed = self._unsent.popleft() if self._unsent else []
         # The problem is kept even after an erasure. The longest values go first, because one can contain another.
         values = sorted({value for content in failed for value in content.list_values()}, key=len, reverse=True)
-        problem = make_printable(mask(str(error), values))
+        problem = _explain(error, values, is_email=is_email)
         others = [*self._list_unsent(), *_find_waiting(self._first).values_list("id", flat=True)]
         for ids in (others, [content.notice_id for content in failed]):
             _update(ids, problem=problem, due_at=Now() + RETRY_AFTER)
@@ -218,6 +233,16 @@ class _Turn:
 
     def _list_unsent(self) -> list[UUID]:
         return [content.notice_id for message in self._unsent for content in message]
+
+
+def _explain(error: Exception, values: Sequence[str], *, is_email: bool) -> str:
+    """Say why a notice was not sent, and what to do, without the `values` that a server may have quoted."""
+    if is_email and isinstance(error, OSError):
+        return explain_mail_failure(error, values)
+    reason = make_printable(mask(get_reason(error), values))
+    if isinstance(error, PartnerUnavailableError | NotificationError | OSError):
+        return f"{reason.rstrip('.')}. If this lasts, ask the partner to check its address for notices."
+    return reason
 
 
 def _divide(contents: Sequence[Content], contract: Contract) -> Iterable[_Message]:

@@ -17,6 +17,7 @@ from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_add
 from pathlib import Path
 from typing import Final, NamedTuple, Self
 
+from exports.support.printable import get_reason
 from exports.support.proxy import ProxyError, parse_proxy
 
 Network = IPv4Network | IPv6Network
@@ -92,7 +93,8 @@ def _look_up(host: str, port: int, timeout_seconds: float) -> list[str]:
         try:
             records = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
         except (OSError, UnicodeError) as error:
-            result.set_exception(AddressError(f"The name {host} was not found ({error}). Check its spelling."))
+            message = f"The name {host} was not found ({get_reason(error)}). Check its spelling."
+            result.set_exception(AddressError(message))
         else:
             addresses = [str(socket_address[0]) for *_, socket_address in records]
             result.set_result(list(dict.fromkeys(addresses)))
@@ -187,7 +189,7 @@ class OutboundConnection:
             proxy_addresses = _look_up(proxy.host, proxy.port, seconds)
             connection = self._connect_to_any(proxy_addresses, proxy.port, seconds, proxy_url="")
         except (AddressError, OSError) as error:
-            raise ProxyError(f"the outbound proxy is unreachable: {error}") from error
+            raise ProxyError(f"the outbound proxy is unreachable: {get_reason(error)}") from error
         proxy.open_tunnel(connection, address, port)
         return connection
 

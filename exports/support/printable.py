@@ -10,6 +10,7 @@ CONTROL_CHARACTER: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
 _CONTROL_PICTURES: Final = 0x2400
 _FIRST_PRINTABLE: Final = 0x20
 _MAX_CHARACTER_BYTES: Final = 4  # The longest UTF-8 sequence.
+_PYTHON_DETAIL: Final = re.compile(r"^\[(Errno|SSL)[^]]*\] |^_ssl\.c:\d+: | \(_ssl\.c:\d+\)$")
 
 
 def make_printable(raw: bytes | str, max_length: int = MAX_TEXT_LENGTH) -> str:
@@ -25,6 +26,11 @@ def make_printable(raw: bytes | str, max_length: int = MAX_TEXT_LENGTH) -> str:
     if len(text) > max_length:
         return text[: max_length - 1] + "…"
     return text
+
+
+def get_reason(error: Exception) -> str:
+    """Return a network error's words, such as "Connection refused", without Python's codes and source lines."""
+    return _PYTHON_DETAIL.sub("", str(error))
 
 
 def mask(text: str, secrets: Iterable[str]) -> str:

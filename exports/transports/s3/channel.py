@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 from exports.conf import get_settings
 from exports.support.http_client import Exchange, read
 from exports.support.network import AddressError, AllowedNetworks, before_remote_wait
-from exports.support.printable import make_printable
+from exports.support.printable import get_reason, make_printable
 from exports.transports.s3.errors import NoResponseError, NotSentError
 from exports.transports.s3.terms import TIMEOUTS_PER_COMPLETE
 
@@ -128,4 +128,4 @@ class Channel:
 
 
 def _describe(error: Exception) -> str:
-    return make_printable(getattr(error, "strerror", None) or str(error))
+    return make_printable(get_reason(error))

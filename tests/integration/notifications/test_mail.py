@@ -148,7 +148,7 @@ def test_email_is_retried_after_server_failure(
     with MailServer(handler) as bad:
         use_server(bad.url if handler else "smtp://127.0.0.1:9")
         assert send_all() == 1
-    assert refresh(subscription).recent_attempts[0]["problem"]
+    assert refresh(subscription).recent_attempts[0]["problem"].startswith(("The mail server", "The connection to the"))
 
     with MailServer() as good:
         use_server(good.url)

@@ -64,14 +64,23 @@ def refuse_mail(monkeypatch, error, *, containing):
     return tries
 
 
-@pytest.mark.parametrize("error", [ConnectionRefusedError("refused"), smtplib.SMTPDataError(451, b"Try later")])
-def test_email_that_fails_is_tried_once_and_repeated_whole(object_all, monkeypatch, error):
+@pytest.mark.parametrize(
+    ("error", "problem"),
+    [
+        (ConnectionError("lost"), "The connection to the mail server failed (lost). An owner should check MAIL_URL."),
+        (
+            smtplib.SMTPDataError(451, b"Try later"),
+            "The mail server answered: “451 Try later” Ask whoever runs the mail server.",
+        ),
+    ],
+)
+def test_email_that_fails_is_tried_once_and_repeated_whole(object_all, monkeypatch, error, problem):
     object_all()
     tries = refuse_mail(monkeypatch, error, containing=IDS[0])
     process_requests()
     assert len(tries) == 1
     assert [(notice.status, notice.problem) for notice in PrivacyNotice.objects.all()] == [
-        ("NeedsAttention", str(error))
+        ("NeedsAttention", problem)
     ] * 4
 
     monkeypatch.undo()

@@ -20,7 +20,7 @@ from exports.support.network import (
     before_remote_wait,
     resolve,
 )
-from exports.support.printable import make_printable
+from exports.support.printable import get_reason, make_printable
 from exports.transports.sftp.client.authentication import AuthenticationError, authenticate
 from exports.transports.sftp.client.channel import ConnectionLostError, SftpChannel, UnexpectedTextError
 from exports.transports.sftp.client.keys import InvalidCredentialError
@@ -207,7 +207,7 @@ class SftpConnection:
         self.channel.is_sequential = is_openssh and OPENSSH_ONLY in self.channel.extensions
 
     def _build_connect_error(self, error: Exception) -> ConnectError:
-        detail = make_printable(str(error) or type(error).__name__)
+        detail = make_printable(get_reason(error) or type(error).__name__)
         match error:
             case ConnectError():
                 return error
