@@ -36,6 +36,7 @@ nav:
       - guides/replace-and-release.md
       - guides/handle-a-privacy-letter.md
       - guides/call-the-api.md
+      - guides/export-from-a-script.md
   - Reference:
       - reference/exports.md
       - reference/schedules.md
@@ -52,6 +53,7 @@ nav:
       - reference/purposes.md
       - matching.md
       - reference/team.md
+      - reference/reports.md
       - reference/api.md
   - Operation:
       - guides/install.md

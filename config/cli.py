@@ -74,6 +74,10 @@ SCRIPTED_COMMANDS = {
     "export_partner",
     "apply_partner",
     "set_next_number",
+    "start_export",
+    "cancel_export",
+    "list_exports",
+    "export_recipients",
 }
 """Commands that scripts run often. They have the console's database role, but need none of its pages."""
 

@@ -23,6 +23,12 @@ GROUPS = {
         "locate": "Print the path of the manual, a systemd unit or the pins",
         "version": "Print the version",
     },
+    "Exports": {
+        "start_export": "Start an export, and wait for its outcome",
+        "cancel_export": "Cancel an export",
+        "list_exports": "List exports, newest first",
+        "export_recipients": "Print who was in an export's file, as CSV",
+    },
     "Contacts and partners": {
         "import_contacts": "Import contacts from a file",
         "import_list": "Fill a list from a file",

@@ -15,7 +15,7 @@ from django.contrib.auth.models import AnonymousUser, Group, Permission, User
 from django.db.models import QuerySet
 
 from exports.actor_names import ActorKind
-from exports.models import ClientScope, ImportTarget, Membership, UnconfirmedAccount
+from exports.models import ClientScope, ExportJob, ImportTarget, Membership, UnconfirmedAccount
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,6 +85,8 @@ def find_possible_aliases(*actors: str) -> set[str]:
 
 
 APPROVERS = "Export replacement approvers"
+CANCELS_REPLACEMENTS = ("cancel_exportjob", "reconcile_exportjob")
+"""Either is enough. Whoever asks the partner is the first to hear that a replacement would be a second copy."""
 
 VIEW_PERMISSIONS = frozenset(
     {
@@ -225,6 +227,17 @@ def can_propose(user: User, tenant_id: UUID) -> bool:
 def may_replace_unsent(user: User | AnonymousUser) -> bool:
     """Return whether a user may replace exports that are proved unsent. A custom role may have either permission."""
     return user.has_perm("exports.replace_unsent_exportjob") or user.has_perm("exports.replace_exportjob")
+
+
+def list_cancel_permissions(job: ExportJob) -> tuple[str, ...]:
+    """Return the permissions of which any allows a user to cancel an export."""
+    return CANCELS_REPLACEMENTS if job.replaces_job_id else ("cancel_exportjob",)
+
+
+def may_cancel(user: User | AnonymousUser, job: ExportJob) -> bool:
+    """Return whether a member of its tenant may ask to cancel an export, even if that is too late."""
+    is_own_replacement = job.replaces_job_id is not None and job.created_by == actor_name(user)
+    return is_own_replacement or any(user.has_perm(f"exports.{name}") for name in list_cancel_permissions(job))
 
 
 def name_roles(*permissions: str) -> str:

@@ -134,8 +134,7 @@ def create_export(
         ColumnValuesError: The values do not match the contract's columns. Nothing was written.
         CreationRefusedError: A download was requested outside the console, or with a start time. Nothing was written.
     """
-    if destination.traits.needs_user and not from_console:
-        raise CreationRefusedError
+    check_starter(destination, from_console=from_console)
     if destination.traits.needs_user and not_before:
         raise CreationRefusedError(NO_START_TIME)
 
@@ -152,14 +151,11 @@ def create_export(
         window_seconds=get_cancellation_window(destination, from_console=from_console),
     )
 
-    contract = read_contract(destination.active_contract_id)
-    conflict = contract.find_value_conflict(request.column_values) if contract else ""
+    conflict = _find_value_conflict(destination, request.column_values)
     # A retry returns its export even if the contract or the fields have changed since.
     if (selection or conflict) and not CreationRequest.objects.filter(job_id=request.job_id).exists():
-        if conflict:
-            raise ColumnValuesError(conflict)
+        check_terms(destination, selection, request.column_values)
         if selection:
-            check_selection(selection, contract)
             save_selection(selection)
 
     unknown: CreationResult = ResultUnknown(request.job_id)
@@ -173,6 +169,24 @@ def create_export(
         ids = {"job_id": str(request.job_id), "tenant_id": str(request.tenant_id)}
         logger.info("export_created", extra=ids | {"actor": created_by})
     return result
+
+
+def check_starter(destination: Destination, *, from_console: bool = False) -> None:
+    if destination.traits.needs_user and not from_console:
+        raise CreationRefusedError
+
+
+def check_terms(destination: Destination, selection: Selection | None, column_values: Mapping[str, str]) -> None:
+    """Raise ColumnValuesError or SelectionError unless the partner's contract allows an export with these terms."""
+    if conflict := _find_value_conflict(destination, column_values):
+        raise ColumnValuesError(conflict)
+    if selection:
+        check_selection(selection, read_contract(destination.active_contract_id))
+
+
+def _find_value_conflict(destination: Destination, column_values: Mapping[str, str]) -> str:
+    contract = read_contract(destination.active_contract_id)
+    return contract.find_value_conflict(column_values) if contract else ""
 
 
 def get_cancellation_window(destination: Destination, *, from_console: bool = False) -> int:

@@ -16,11 +16,9 @@ from exports.contacts.conditions import (
     ConditionGroup,
     FilterEntry,
     OneRowPer,
-    list_field_keys,
     walk,
 )
 from exports.contacts.field_types import TYPES
-from exports.contacts.fields import EXTERNAL_ID
 from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.contracts.base import ShownAs
 from exports.contracts.column_formats import FORMATS, ColumnFormat
@@ -33,7 +31,6 @@ from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.explainer import Explanation
 from exports.files.opt_outs import list_opt_out_conditions, makes_stop_file
-from exports.files.source import ContactQuery
 from exports.models import Contact
 from exports.support.dates import format_day
 
@@ -145,25 +142,6 @@ def describe_rule(rule: OneRowPer, fields: Fields) -> str:
     """Return what there is one row per, such as "Postal address, preferring the highest Total given"."""
     key = ADDRESS_RULES.get(rule.field) or get_field_label(rule.field, fields)
     return f"{key}, preferring {describe_preference(rule.prefer, fields)}"
-
-
-def list_selection_fields(query: ContactQuery) -> list[str]:
-    """Return the labels of the fields that an export's own selection reads, without the values that it looks for."""
-    keys = list_field_keys(query.conditions)
-    if query.numbers is not None:
-        keys.add(EXTERNAL_ID)
-    if rule := query.one_row_per:
-        keys.update((rule.field, rule.prefer))
-    if query.limit:
-        keys.add(query.limit.prefer)
-
-    labels = ["recent files"] if query.sent else []
-    for key in filter(None, keys):
-        if key in LIST_FIELDS:
-            labels.append(LIST_FIELDS[key].label)
-        else:
-            labels.append(ADDRESS_RULES.get(key) or get_field_label(key, query.fields))
-    return sorted(labels)
 
 
 def describe_preference(key: str, fields: Fields, *, lowest: bool = False) -> str:

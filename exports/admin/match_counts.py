@@ -12,8 +12,9 @@ from typing import Final
 from django.http import HttpRequest
 
 from exports.admin.base.access import may
-from exports.admin.base.formats import counted, round_count
+from exports.admin.base.formats import counted
 from exports.contracts.selection import SelectionTerms
+from exports.support.rounding import describe_rounded, round_count
 
 WITHHELD: Final = "Counting needs the permission to view contacts"
 
@@ -35,5 +36,5 @@ def may_count(request: HttpRequest, contract: SelectionTerms, approved: Selectio
 def describe_rows(request: HttpRequest, rows: int, *, is_narrowed: bool) -> str:
     """Return "362 rows", or "about 360 rows" if the user may not know how many contacts a selection matches."""
     if is_narrowed and not may(request, "view_contact"):
-        return f"{round_count(rows)} rows"
+        return f"{describe_rounded(round_count(rows))} rows"
     return counted(rows, "row")

@@ -41,6 +41,7 @@ from exports.admin.overview import OverviewView, SwitchTenantView
 from exports.admin.partners import pages as partners
 from exports.admin.partners.forms import get_connection_form
 from exports.admin.privacy.urls import PRIVACY_ROUTES
+from exports.admin.reports import REPORT_ROUTES
 from exports.admin.schedules.pages import ScheduleAdmin
 from exports.admin.system.audit_log import AuditDownloadView, AuditLogView
 from exports.admin.system.health import HealthView
@@ -94,6 +95,7 @@ ROUTES: Final = (
     ("rewind/", RewindReviewView, "rewind"),
     ("exports/cancellationrequest/", CancellationRequestListView, "exports_cancellationrequest_changelist"),
     ("exports/delivery/", DeliveryKeyListView, "exports_delivery_changelist"),
+    *REPORT_ROUTES,
     *PRIVACY_ROUTES,
     *CONTACT_ROUTES,
     *FILE_SYNC_ROUTES,

@@ -1,11 +1,10 @@
 """Authentication, scopes, body parsing and throttling for API clients."""
 
-import json
 from collections.abc import Mapping
 from contextlib import ExitStack
 from datetime import timedelta
 from functools import cached_property
-from typing import IO, Any, ClassVar, Final, NoReturn, cast
+from typing import IO, Any, ClassVar, Final, cast
 
 from django.contrib.auth.models import User
 from django.contrib.postgres.aggregates import ArrayAgg
@@ -25,15 +24,11 @@ from exports.actor_names import ActorKind
 from exports.actors import Actor, guard_writes
 from exports.api.errors import TooLargeError
 from exports.api.pagination import Pagination
-from exports.api.strict import HeaderNegotiation, StrictSerializer, validate_query
+from exports.api.strict import MAX_BODY_BYTES, HeaderNegotiation, StrictSerializer, parse_json, validate_query
 from exports.models import Client, ClientScope, ClientToken, Tenant
 
 LAST_USE_INTERVAL: Final = timedelta(minutes=1)
 """The minimum time between updates of a token's `used_at` timestamp."""
-MAX_BODY_BYTES: Final = 1024 * 1024
-"""The maximum size of a JSON request body. It is large enough for the longest list of contact IDs."""
-MAX_OBJECT_KEYS: Final = 1_000
-"""No valid object has this many keys, and each would get an error of its own."""
 
 
 class ClientTokenAuthentication(TokenAuthentication):
@@ -85,26 +80,10 @@ class StrictJSONParser(BaseParser):
         # Checked before reading, because the first read makes the server receive the whole body.
         if parser_context and int(parser_context["request"].headers["Content-Length"]) > MAX_BODY_BYTES:
             raise TooLargeError
-        raw = stream.read(MAX_BODY_BYTES)
         try:
-            body = json.loads(raw.decode("utf-8"), parse_constant=_reject_constant, object_pairs_hook=_unique_keys)
-            json.dumps(body, ensure_ascii=False).encode("utf-8")  # Raises ValueError for a lone surrogate.
-        except (ValueError, RecursionError) as error:
+            return parse_json(stream.read(MAX_BODY_BYTES).decode("utf-8"))
+        except ValueError as error:
             raise ParseError("The body is not JSON in UTF-8.") from error
-        return body
-
-
-def _unique_keys(pairs: list[tuple[str, object]]) -> dict[str, object]:
-    if len(pairs) > MAX_OBJECT_KEYS:
-        raise ParseError(f"A JSON object in the body has more than {MAX_OBJECT_KEYS:,} keys.")
-    values = dict(pairs)
-    if len(values) < len(pairs):
-        raise ParseError("A JSON object in the body has a duplicate key.")
-    return values
-
-
-def _reject_constant(name: str) -> NoReturn:
-    raise ValueError(name)  # Python accepts NaN and Infinity, which are not valid JSON
 
 
 class ScopePermission(BasePermission):

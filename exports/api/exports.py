@@ -1,7 +1,6 @@
 """API endpoints that create, read, change, cancel and replace exports, and list their history."""
 
 import logging
-import uuid
 from typing import Any, ClassVar, assert_never
 
 from rest_framework import exceptions
@@ -25,12 +24,14 @@ from exports.actions.request_cancellation import (
 from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.errors import error_response
+from exports.api.new_exports import NewExport
 from exports.api.pagination import Pagination
 from exports.api.serializers import (
     CancellationBody,
     CancellationRequestSerializer,
     CreationBody,
     EventSerializer,
+    ForecastSerializer,
     ListQuery,
     ReplacementBody,
     TermsBody,
@@ -38,12 +39,6 @@ from exports.api.serializers import (
     represent_in_detail,
 )
 from exports.api.strict import PageQuery, StrictSerializer
-from exports.contacts.fields import get_fields
-from exports.errors import SelectionError
-from exports.files.conditions import Fields
-from exports.files.opt_outs import NO_STOP_FILE, selects_opt_outs
-from exports.files.selections import build_selection
-from exports.files.typed_values import check_joined_values
 from exports.models import CancellationRequest, ClientScope, Destination, ExportAttemptEvent, ExportJob
 from exports.queries.exports import as_uuid, filter_by_delivery_key, find_by_name, find_export, visible_exports
 from exports.queries.history import load_history
@@ -153,34 +148,12 @@ class ExportViewSet(ClientViewSet):
         destination = destinations.filter(id=body["destination_id"]).first()
         if destination is None:
             raise exceptions.NotFound
-        job_id = body.get("id") or uuid.uuid4()
-        selection = None
-        report = {}
-        if requested := body.get("selection"):
-            selection, unknown_ids = build_selection(
-                destination.tenant_id,
-                job_id,
-                requested.get("conditions", ()),
-                requested.get("external_ids"),
-                requested.get("one_row_per"),
-                is_stop_file=requested.get("is_stop_file"),
-                not_sent_recently=requested.get("not_sent_recently"),
-                limit=requested.get("limit"),
-            )
-            if ClientScope.READ_CONTACTS in self.client.scopes:
-                report["unknown_ids"] = unknown_ids
-        try:
-            if requested and not ExportJob.objects.filter(id=job_id).exists():  # a retry returns its export
-                _check_new_selection(requested, get_fields(destination.tenant_id))
-            options = {name: body[name] for name in ("not_before", "name", "column_values") if name in body}
-            result = creation.create_export(destination, self.actor, job_id, selection=selection, **options)
-        except creation.CreationRefusedError as error:
-            raise exceptions.ValidationError({"destination_id": [str(error)]}) from error
-        except creation.ColumnValuesError as error:
-            raise exceptions.ValidationError({"column_values": [str(error)]}) from error
-        except SelectionError as error:
-            raise exceptions.ValidationError({"selection": [str(error)]}) from error
-        return self._respond_to_creation(result, destination, report)
+        new = NewExport(destination, self.actor, body)
+        may_view_contacts = ClientScope.READ_CONTACTS in self.client.scopes
+        report = {"unknown_ids": new.unknown_ids} if new.selection and may_view_contacts else {}
+        if body["check"]:
+            return Response(ForecastSerializer(new.check(may_view_contacts=may_view_contacts)).data | report)
+        return self._respond_to_creation(new.create(), destination, report)
 
     def _respond_to_creation(
         self, result: creation.CreationResult, destination: Destination, report: dict[str, Any]
@@ -361,10 +334,3 @@ def respond_not_replaced(result: ReplacementFailure) -> Response:
             return respond_busy(id=str(job_id))
         case _:
             assert_never(result)
-
-
-def _check_new_selection(requested: dict[str, Any], fields: Fields) -> None:
-    conditions = requested.get("conditions", ())
-    check_joined_values(conditions, fields)
-    if requested.get("is_stop_file") and not selects_opt_outs(conditions, fields):
-        raise SelectionError(NO_STOP_FILE)

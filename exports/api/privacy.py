@@ -5,6 +5,7 @@ The CRM can also list the exports that contained the person's data.
 """
 
 import uuid
+from datetime import date
 from typing import Any, ClassVar
 
 from django.db.models import prefetch_related_objects
@@ -25,10 +26,11 @@ from exports.api.privacy_serializers import (
     PersonSerializer,
     PrivacyRequestBody,
     PrivacyRequestDetailSerializer,
+    PrivacyRequestQuery,
     PrivacyRequestSerializer,
     SubjectBody,
 )
-from exports.api.strict import PageQuery, TenantQuery
+from exports.api.strict import TenantQuery
 from exports.contacts.fields import get_fields
 from exports.models import AuditEntry, ClientScope, PrivacyRequest
 from exports.models.audit import format_contact_numbers
@@ -84,7 +86,12 @@ class PrivacyRequestViewSet(ClientViewSet):
     required_scopes: ClassVar = dict.fromkeys(
         ("list", "retrieve", "create", "search", "collect", "decide"), ClientScope.PRIVACY
     )
-    queries: ClassVar = {"list": PageQuery, "create": TenantQuery, "search": TenantQuery, "collect": TenantQuery}
+    queries: ClassVar = {
+        "list": PrivacyRequestQuery,
+        "create": TenantQuery,
+        "search": TenantQuery,
+        "collect": TenantQuery,
+    }
     pagination_class = Pagination
 
     def handle_exception(self, exc: Exception) -> Response:
@@ -97,11 +104,14 @@ class PrivacyRequestViewSet(ClientViewSet):
             exc = exceptions.ValidationError(str(exc))
         return super().handle_exception(exc)
 
-    @schema.operation("list_privacy_requests", {200: PrivacyRequestSerializer(many=True), **schema.COMMON_ERRORS})
+    @schema.operation(
+        "list_privacy_requests", {200: PrivacyRequestSerializer(many=True), **schema.COMMON_ERRORS}, PrivacyRequestQuery
+    )
     def list(self, _request: Request) -> Response:
         """List privacy requests, newest first."""
-        rows = self.scope.narrow(PrivacyRequest.objects.prefetch_related("notices", "links"))
-        page = self.paginate(rows, "-created_at", "-id")
+        period = (self.query.get("received_from", date.min), self.query.get("received_to", date.max))
+        rows = self.scope.narrow(PrivacyRequest.objects.filter(received_on__range=period))
+        page = self.paginate(rows.prefetch_related("notices", "links"), "-created_at", "-id")
         return self.get_paginated_response(PrivacyRequestSerializer(page, many=True).data)
 
     @schema.operation("read_privacy_request", {200: PrivacyRequestDetailSerializer, **schema.LOOKUP_ERRORS}, REQUEST_ID)

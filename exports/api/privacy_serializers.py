@@ -5,7 +5,7 @@ from typing import Any
 from drf_spectacular.utils import extend_schema_field
 from rest_framework import serializers
 
-from exports.api.strict import RequestIdField, StrictSerializer
+from exports.api.strict import PageQuery, RequestIdField, StrictSerializer
 from exports.choices import IdentifierKind, LinkState, MatchKind
 from exports.contacts.matching.records import MATCHING
 from exports.models import PrivacyRequest, RequestKind
@@ -75,6 +75,13 @@ class PrivacyRequestBody(SubjectBody):
             raise serializers.ValidationError({"purposes": [NARROW_ERASURE]})
         validated: dict[str, Any] = super().validate(attrs)
         return validated
+
+
+class PrivacyRequestQuery(PageQuery):
+    """Filters for the list of privacy requests."""
+
+    received_from = serializers.DateField(required=False, help_text="Received on this day or later.")
+    received_to = serializers.DateField(required=False, help_text="Received on this day or earlier.")
 
 
 class DecisionBody(StrictSerializer):
@@ -216,6 +223,9 @@ class PrivacyRequestSerializer(serializers.Serializer[Any]):
     created_by = serializers.CharField()
     created_at = serializers.DateTimeField()
     erased_at = serializers.SerializerMethodField(help_text="When the last identifier was deleted.")
+    finished_at = serializers.DateTimeField(
+        allow_null=True, help_text="When it was first finished. It stays if a new contact or purpose reopens it."
+    )
     lifted_at = serializers.DateTimeField(allow_null=True)
 
     @extend_schema_field(serializers.DateTimeField(allow_null=True))

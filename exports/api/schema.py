@@ -6,7 +6,13 @@ from uuid import UUID
 
 from django.utils.decorators import method_decorator
 from django.views.decorators.cache import cache_page
-from drf_spectacular.utils import OpenApiParameter, OpenApiResponse, extend_schema, inline_serializer
+from drf_spectacular.utils import (
+    OpenApiParameter,
+    OpenApiResponse,
+    PolymorphicProxySerializer,
+    extend_schema,
+    inline_serializer,
+)
 from drf_spectacular.views import SpectacularAPIView
 from rest_framework import serializers
 from rest_framework.permissions import AllowAny
@@ -25,6 +31,7 @@ from exports.api.serializers import (
     ExportSerializer,
     FeedQuery,
     FeedSerializer,
+    ForecastSerializer,
     ListQuery,
     ReplacementBody,
     TermsBody,
@@ -110,7 +117,10 @@ CREATE = operation(
     "create_export",
     {
         201: response("Created.", CreatedExportSerializer),
-        200: response(REPLAYED, CreatedExportSerializer),
+        200: response(
+            f"{REPLAYED} With `check`, the forecast.",
+            PolymorphicProxySerializer("ReplayOrForecast", [CreatedExportSerializer, ForecastSerializer], None),
+        ),
         **WRITE_ERRORS,
         409: response("`IdReused`: the ID was used for a different request."),
     },

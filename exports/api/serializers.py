@@ -107,6 +107,9 @@ class CreationBody(StrictSerializer):
         validators=[validate_start_time],
         help_text="The earliest start. Until then the export stays Queued and can be cancelled.",
     )
+    check = serializers.BooleanField(
+        default=False, help_text="Create nothing. Return what the export would send, and what would keep it waiting."
+    )
 
 
 @_example("A cancellation request", request_id="f0d6a1b6-51a0-4f6e-a5a5-6f3b0a9f2c11", reason="The wrong list.")
@@ -204,18 +207,11 @@ class HeldSerializer(serializers.Serializer[ActiveHold]):
     """
 
     scope = serializers.ChoiceField(choices=[scope.value for scope in Scope])
-    reason = serializers.CharField(allow_null=True)
+    reason = serializers.CharField(source="public_reason", allow_null=True)
     since = serializers.DateTimeField(
         allow_null=True, help_text="Null if the export waits because of its contract or a custom policy."
     )
     until = serializers.DateTimeField(allow_null=True)
-
-    def to_representation(self, instance: ActiveHold) -> dict[str, Any]:
-        """Serialize the hold. The reason for a global hold is omitted, because it may mention other tenants."""
-        data = super().to_representation(instance)
-        if instance.scope is Scope.EVERYTHING:
-            data["reason"] = None
-        return data
 
 
 class ExportSerializer(serializers.ModelSerializer[Any]):
@@ -304,6 +300,25 @@ class CreatedExportSerializer(ExportSerializer):
         required=False,
         help_text="With a selection and the `read_contacts` scope: the requested IDs that match no contact.",
     )
+
+
+class CheckedLineSerializer(WaterfallLineSerializer):
+    """One step from all of the tenant's contacts to the rows that the file would have."""
+
+    change = serializers.IntegerField(allow_null=True, help_text="Null in the first and the last line, or if rounded.")
+    remaining = serializers.IntegerField(allow_null=True, help_text="Null if it is rounded, and less than 10.")
+
+
+class ForecastSerializer(serializers.Serializer[Any]):
+    """The response to `check`: what the export would do if it were built now."""
+
+    waterfall = CheckedLineSerializer(many=True, allow_null=True, help_text="Null without an approved contract.")
+    is_rounded = serializers.BooleanField(
+        help_text="True for a selection without the `read_contacts` scope. `holds` then lacks the checks that count."
+    )
+    holds = serializers.ListField(child=serializers.CharField(), help_text="Why the export would wait.")
+    rejections = serializers.ListField(child=serializers.CharField(), help_text="Why it would not be sent.")
+    unknown_ids = serializers.ListField(child=serializers.CharField(), required=False, help_text="As on creation.")
 
 
 class DestinationQuery(PageQuery):

@@ -1,11 +1,13 @@
 """Strict request validation, which rejects unexpected input instead of ignoring it (invariant I13)."""
 
+import json
 from collections.abc import Iterable, Mapping
-from typing import Any, Final, cast
+from typing import Any, Final, NoReturn, cast
 from uuid import UUID
 
 from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
+from rest_framework.exceptions import ParseError
 from rest_framework.negotiation import DefaultContentNegotiation
 from rest_framework.renderers import BaseRenderer
 from rest_framework.request import Request
@@ -13,7 +15,34 @@ from rest_framework.request import Request
 from exports.support.ids import validate_request_id
 
 MAX_ITEM_ERRORS: Final = 10
+MAX_BODY_BYTES: Final = 1024 * 1024
+"""The maximum size of a JSON request body. It is large enough for the longest list of contact IDs."""
+MAX_OBJECT_KEYS: Final = 1_000
+"""No valid object has this many keys, and each would get an error of its own."""
 _STRICT_MARKER = "x-strict"
+
+
+def parse_json(content: str | bytes) -> Any:
+    """Raise ValueError if it is not JSON, and ParseError for a duplicate key or too many keys."""
+    try:
+        value = json.loads(content, parse_constant=_reject_constant, object_pairs_hook=_unique_keys)
+        json.dumps(value, ensure_ascii=False).encode("utf-8")  # Raises ValueError for a lone surrogate.
+    except RecursionError as error:
+        raise ValueError("It is nested too deeply.") from error
+    return value
+
+
+def _unique_keys(pairs: list[tuple[str, object]]) -> dict[str, object]:
+    if len(pairs) > MAX_OBJECT_KEYS:
+        raise ParseError(f"A JSON object has more than {MAX_OBJECT_KEYS:,} keys.")
+    values = dict(pairs)
+    if len(values) < len(pairs):
+        raise ParseError("A JSON object has a duplicate key.")
+    return values
+
+
+def _reject_constant(name: str) -> NoReturn:
+    raise ValueError(f"{name} is not valid JSON.")  # Python accepts NaN and Infinity.
 
 
 @extend_schema_serializer(extensions={_STRICT_MARKER: True})

@@ -206,7 +206,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_stores": insert("tenant_id ciphertext revision hashed_revision imported_at logged_since")
         | update("revision hashed_revision imported_at logged_since"),
         "privacy_requests": insert(
-            f"id tenant_id kind reference import_id line received_on created_by created_at problem {PRIVACY_PROGRESS}"
+            f"id tenant_id kind reference import_id line received_on created_by created_at problem finished_at"
+            f" {PRIVACY_PROGRESS}"
         )
         | update(PRIVACY_PROGRESS),
         "privacy_identifiers": insert(ALL) | {"DELETE": ALL},
@@ -284,7 +285,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "lists": READ,
         "list_entries": READ,
         "list_matches": READ,
-        "privacy_requests": update("process_at problem planned_at"),
+        "privacy_requests": update("process_at problem planned_at finished_at"),
         "privacy_identifiers": READ,
         "privacy_links": READ,
         "former_identifiers": READ,

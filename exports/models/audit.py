@@ -1,12 +1,19 @@
 """The audit log model, for actions that have no history table of their own."""
 
 from collections.abc import Iterable
+from datetime import timedelta
+from typing import Final
 from uuid import UUID
 
 from django.db import models
+from django.utils import timezone
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.models.tenants import Tenant
+
+PREVIEW_AUDIT_INTERVAL: Final = timedelta(minutes=10)
+RAN_COMMAND: Final = "Ran a command"
+DOWNLOADED_REPORT: Final = "Downloaded a report"
 
 
 class AuditEntryManager(models.Manager["AuditEntry"]):
@@ -48,6 +55,12 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
         self.create(
             tenant_id=tenant_id, actor=actor, action=action, target_key=key, target_name="Contacts", detail=detail
         )
+
+    def record_preview(self, actor: str, action: str, tenant_id: UUID, detail: str) -> None:
+        """Record an access to contacts, at most once per `PREVIEW_AUDIT_INTERVAL`: each edit refreshes a preview."""
+        recent = self.about_contacts(tenant_id).filter(recorded_at__gt=timezone.now() - PREVIEW_AUDIT_INTERVAL)
+        if not recent.filter(actor=actor, action=action, detail=detail).exists():
+            self.record_contact_access(actor, action, tenant_id, detail)
 
     def about_contacts(self, tenant_id: UUID) -> models.QuerySet[AuditEntry]:
         return self.filter(target_key=_get_contacts_key(tenant_id))

@@ -97,6 +97,8 @@ class PrivacyRequest(models.Model):
     """
     erased_at = models.DateTimeField(null=True)
     """When the erasure finished deleting the person's identifiers."""
+    finished_at = models.DateTimeField(null=True)
+    """When the person first had nothing left to wait for. It stays if a new contact or purpose reopens the request."""
     lifted_by = models.TextField(default="")
     lifted_reason = models.TextField(default="")
     lifted_at = models.DateTimeField(null=True)
@@ -110,6 +112,11 @@ class PrivacyRequest(models.Model):
                 fields=("process_at",), name="ix_x_privacy_requests_due", condition=models.Q(process_at__isnull=False)
             ),
             models.Index(fields=("tenant",), name="ix_x_privacy_requests_stale", condition=models.Q(is_stale=True)),
+            models.Index(
+                fields=("tenant",),
+                name="ix_x_privacy_requests_open",
+                condition=models.Q(finished_at=None, lifted_at=None),
+            ),
         )
         constraints = (
             models.CheckConstraint(

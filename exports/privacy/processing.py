@@ -8,14 +8,23 @@ from typing import Final, NamedTuple
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import F, Min, prefetch_related_objects
+from django.db.models import Exists, F, Min, OuterRef, Q, prefetch_related_objects
 from django.db.models.functions import Now
 from django.utils import timezone
 
 from exports.background.backlogs import Backlog, get_retry_delay, isolate_failures, select_unlocked
 from exports.background.tenant_threads import TenantThreads, list_tenants
+from exports.choices import LinkState
 from exports.errors import describe_internal_error, redact
-from exports.models import DeletionCause, ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind, StoredFile
+from exports.models import (
+    DeletionCause,
+    ExportAttemptEvent,
+    PrivacyLink,
+    PrivacyNotice,
+    PrivacyRequest,
+    RequestKind,
+    StoredFile,
+)
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import Disclosure, find_uncovered_disclosures
 from exports.privacy.erasure import continue_erasure
@@ -73,6 +82,21 @@ def run() -> None:
     """
     _threads.run(_find_due_tenants, _take_next_step, MAX_RUN_SECONDS)
     StoredFile.objects.filter(pk__in=STORED_FILES.find_due()).delete_content(DeletionCause.EXPIRY)
+    _record_finished()
+
+
+def _record_finished() -> None:
+    """Give `finished_at` to the requests that can no longer be overdue. Their last step may have been a user's."""
+    links = PrivacyLink.objects.filter(request=OuterRef("id"))
+    finished = PrivacyRequest.objects.filter(
+        Q(kind=RequestKind.OBJECTION, planned_at__isnull=False) | Q(erased_at__isnull=False),
+        ~Exists(NOTICES.rows.filter(request=OuterRef("id"))),
+        Exists(links.filter(state=LinkState.CONFIRMED)) | ~Exists(links.exclude(state=LinkState.REJECTED)),
+        finished_at=None,
+        lifted_at=None,
+    )
+    with transaction.atomic():
+        PrivacyRequest.objects.filter(id__in=select_unlocked(finished).values("id")).update(finished_at=Now())
 
 
 def _find_due_tenants() -> list[UUID]:

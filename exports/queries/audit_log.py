@@ -24,12 +24,13 @@ from django.db.models import (
     Value,
     When,
 )
-from django.db.models.functions import Coalesce, Concat
+from django.db.models.functions import Cast, Coalesce, Concat
 
 from exports import models
 from exports.access import TenantScope
 from exports.actor_names import ActorKind
 from exports.choices import Approval, HoldCause
+from exports.models.audit import DOWNLOADED_REPORT, RAN_COMMAND
 from exports.queries.actor_filters import match_actor, match_creator
 from exports.states import EventKind
 
@@ -44,6 +45,8 @@ class Category(TextChoices):
     TEAM = "team", "Team and API clients"
     PRIVACY = "privacy", "Privacy requests"
     CONTACT_ACCESS = "contact_access", "Access to contacts"
+    COMMANDS = "commands", "Commands"
+    REPORTS = "reports", "Reports"
     OTHER = "other", "Data and setup"
 
 
@@ -56,6 +59,8 @@ def _about(*kinds: str) -> Q:
 
 
 _ENTRY_CATEGORIES = {
+    Category.COMMANDS: Q(action=RAN_COMMAND),
+    Category.REPORTS: Q(action=DOWNLOADED_REPORT),
     Category.SIGN_INS: _about("auth.user") & Q(action__regex="Signed in|password|second factor|single sign-on"),
     Category.PRIVACY: _about("exports.privacyrequest")
     | Q(action__regex="disclosure records|for a person|objections|deletion request"),
@@ -205,12 +210,17 @@ def _filter_entries(category: str) -> QuerySet[models.AuditEntry]:
 
 def _list_sources(category: str) -> Iterator[tuple[str, QuerySet[Any]]]:
     """Yield each queryset that contributes to the audit log, with the category of its rows."""
+    # An entry names an export only by its ID. A command's entry also exists if its export was refused.
+    is_about_export = _about("exports.exportjob")
+    export = models.ExportJob.objects.filter(id=Cast(OuterRef("target_name"), UUIDField()))
+    partner = Coalesce(Subquery(export.values("destination__name")), Value("No export"), output_field=TextField())
     # This table has rows of several categories, so it is narrowed to the one that was asked for.
     entries = _select(
         _filter_entries(category),
         who="actor",
         what="action",
-        subject="target_name",
+        subject=Case(When(is_about_export, then=partner), default="target_name"),
+        export_id=Case(When(is_about_export, then=Subquery(export.values("id")))),
         note="detail",
         old_id="old_selection_id",
         new_id="new_selection_id",

@@ -76,19 +76,23 @@ def find_unaccepted_findings(
     """
     if counts.is_all_sent and not contract.send_empty and ActorKind.SCHEDULE.matches(job.created_by):
         raise SelectionError(ALL_SENT)
+    findings = list_unaccepted_findings(job, contract, counts, selection, earlier_import_ids)
+    return [_add_cause(finding, job) for finding in findings]
+
+
+def list_unaccepted_findings(
+    job: ExportJob,
+    contract: ContentTerms,
+    counts: BuildCounts,
+    selection: Selection | None,
+    earlier_import_ids: Sequence[UUID] = (),
+) -> list[Finding]:
+    """Like `find_unaccepted_findings()`, but without their causes, so that `job` may be unsaved."""
     findings = list_findings(
         job.destination_id, job.tenant_id, contract, counts, selection, earlier_import_ids=earlier_import_ids
     )
-    if not findings:
-        return []
-
-    accepted = _load_accepted_findings(job)
-    unaccepted = []
-    for finding in findings:
-        is_accepted = any(earlier.covers(finding) for earlier in accepted)
-        if not is_accepted:
-            unaccepted.append(_add_cause(finding, job))
-    return unaccepted
+    accepted = _load_accepted_findings(job) if findings else []
+    return [finding for finding in findings if not any(earlier.covers(finding) for earlier in accepted)]
 
 
 def list_findings(

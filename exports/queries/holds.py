@@ -59,6 +59,11 @@ class ActiveHold:
     def is_ordinary_wait(self) -> bool:
         return self.cause in {HoldCause.DELAYED, HoldCause.COLLECTION, HoldCause.SOURCES, HoldCause.FULL}
 
+    @property
+    def public_reason(self) -> str | None:
+        """The reason, unless the hold is on all tenants, whom it may mention."""
+        return None if self.scope is Scope.EVERYTHING else self.reason
+
 
 _PARTNER_ERRORS: Final = (HoldCause.REFUSED, HoldCause.UNREACHABLE)
 """The `HoldCause` values that indicate an error on the partner's server.

@@ -12,7 +12,7 @@ from django.db.models import Max
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import DatabaseRewind, ExportJob, RewindScan
-from exports.queries.delivery_case import load_cases
+from exports.queries.delivery_case import load_case, load_cases
 from exports.queries.exports import any_of
 from exports.states import Status
 
@@ -33,6 +33,13 @@ def find_proven_unsent(original_ids: Collection[UUID]) -> set[UUID]:
         if not _proves_unsent(cases.get(job.id)):
             unsent.discard(job.original_id)
     return unsent
+
+
+def is_proven_unsent(job: ExportJob) -> bool:
+    """Like `find_proven_unsent()`, but for one export that has ended undelivered, whatever its replacements did."""
+    if find_rewound([job.original_id]):
+        return False
+    return job.delivery_authorized_at is None or _proves_unsent(load_case(job))
 
 
 def find_rewound(original_ids: Collection[UUID]) -> set[UUID]:

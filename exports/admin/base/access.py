@@ -1,7 +1,6 @@
 """Tenant selection, permission checks and audit logging for console requests."""
 
 from collections.abc import Callable
-from datetime import timedelta
 from functools import wraps
 from uuid import UUID
 
@@ -9,7 +8,6 @@ from django.contrib.auth.models import User
 from django.core.exceptions import PermissionDenied
 from django.db.models import Model
 from django.http import Http404, HttpRequest, HttpResponseRedirect
-from django.utils import timezone
 from django.utils.encoding import escape_uri_path
 
 from exports.access import TenantScope, actor_name, find_tenant_scope
@@ -24,8 +22,6 @@ PAGE_TENANT_PARAMETER = "_page_tenant"
 """Carries that choice in the address of a download. Unlike `TENANT_FIELD` in a link, it does not change the session."""
 ALL_TENANTS = "all"
 """The choice "All organizations". It is not empty, because a proxy may drop an empty header."""
-
-PREVIEW_AUDIT_INTERVAL = timedelta(minutes=10)
 
 
 class TenantRequiredError(Exception):
@@ -199,13 +195,5 @@ def authorize_preview(request: HttpRequest, tenant_id: UUID, subject: str) -> bo
     """Return whether the user may see contact values in a preview. If so, record the access in the audit log."""
     if not may(request, "view_contact"):
         return False
-    audit_preview(request, tenant_id, "Previewed contacts", subject)
+    AuditEntry.objects.record_preview(actor_name(request.user), "Previewed contacts", tenant_id, subject)
     return True
-
-
-def audit_preview(request: HttpRequest, tenant_id: UUID, action: str, detail: str) -> None:
-    """Record an access to contacts, at most once per `PREVIEW_AUDIT_INTERVAL`, as every edit refreshes a preview."""
-    entry = {"actor": actor_name(request.user), "action": action, "detail": detail}
-    since = timezone.now() - PREVIEW_AUDIT_INTERVAL
-    if not AuditEntry.objects.about_contacts(tenant_id).filter(recorded_at__gt=since, **entry).exists():
-        AuditEntry.objects.record_contact_access(tenant_id=tenant_id, **entry)

@@ -17,7 +17,6 @@ from exports.support.dates import format_time, format_utc
 MINUTE = timedelta(minutes=1)
 HOUR = timedelta(hours=1)
 DAY = timedelta(days=1)
-MIN_SHOWN_COUNT = 10
 
 
 def format_duration(duration: timedelta) -> str:
@@ -80,14 +79,6 @@ def render_active_badge(*, is_active: bool) -> SafeString:
     if is_active:
         return render_component("badge", label="Active", tone="green")
     return render_component("badge", label="Inactive", tone="grey")
-
-
-def round_count(count: int) -> str:
-    """Return a count to two significant digits, and never finer than to ten, such as "about 2,000" for 2,036."""
-    if count < MIN_SHOWN_COUNT:
-        return f"fewer than {MIN_SHOWN_COUNT}"
-    hidden_digits = max(1, len(str(count)) - 2)
-    return f"about {round(count, -hidden_digits):,}"
 
 
 def counted(count: int, noun: str) -> str:

@@ -47,10 +47,11 @@ TENANTS: Final = MenuEntry("Organizations", "exports_tenant_changelist", "view_t
 HEALTH: Final = MenuEntry("Health", "health", "view_exportjob")
 HOLDS: Final = MenuEntry("Holds", "exports_hold_changelist", "view_hold")
 AUDIT_LOG: Final = MenuEntry("Audit log", "audit_log", "view_auditentry")
+REPORTS: Final = MenuEntry("Reports", "reports", "view_auditentry")
 
 SECTIONS: Final = {
     "": (OVERVIEW, ATTENTION, EXPORTS, SCHEDULES, PARTNERS, CONTACTS, IMPORTS, LISTS, PRIVACY),
-    "Administration": (FIELDS, NOTIFICATIONS, TEAM, CLIENTS, TENANTS, AUDIT_LOG, HEALTH),
+    "Administration": (FIELDS, NOTIFICATIONS, TEAM, CLIENTS, TENANTS, AUDIT_LOG, REPORTS, HEALTH),
 }
 """A section with a heading is collapsed, unless it contains the current page."""
 

@@ -1,14 +1,10 @@
-"""The export list, its CSV download, and the URLs of all export pages."""
+"""The export list, and the URLs of all export pages."""
 
-import csv
-import io
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 
-from django.contrib import messages
-from django.db.models import OuterRef, QuerySet, Subquery
-from django.http import HttpRequest, HttpResponseRedirect, StreamingHttpResponse
+from django.db.models import QuerySet
 from django.urls import URLPattern
 
 from exports.admin.base import navigation
@@ -28,10 +24,10 @@ from exports.admin.exports.detail import ContactsView, ExportView, ReceiptView
 from exports.admin.exports.filter_form import TABS, ExportFilterForm, match_status
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
 from exports.admin.exports.recipients import RecipientsView
+from exports.admin.exports.report import DownloadView
 from exports.admin.exports.sent_twice import SentTwiceView
 from exports.admin.exports.start import StartExportView
-from exports.files.columns import escape_formula
-from exports.models import AuthorizedFile, CreationRequest, ExportJob
+from exports.models import ExportJob
 from exports.queries.evidence_text import shorten_name
 from exports.queries.exports import NEWEST_FIRST, has_unfinished_exports
 from exports.queries.keyset import Keyset
@@ -45,24 +41,6 @@ No database index covers both the status and one of these filters. Counting woul
 as the table grows.
 """
 MAX_TAB_COUNT: Final = 100
-MAX_DOWNLOAD_ROWS: Final = 50_000
-CSV_COLUMNS: Final = {
-    "id": "id",
-    "tenant": "tenant__slug",
-    "partner": "destination__name",
-    "status": "status",
-    "failure_reason": "failure_reason",
-    "created_at": "created_at",
-    "created_by": "created_by",
-    "authorized_at": "delivery_authorized_at",
-    "file_name": "expected_file_name",
-    "rows": "file_rows",
-    "bytes": "expected_file_bytes",
-    "sha256": "expected_file_sha256",
-    "replaces": "replaces_job_id",
-    "name": "export_name",
-}
-"""Maps each header of the CSV download to the ORM lookup that supplies its values."""
 
 
 class Row(NamedTuple):
@@ -135,44 +113,6 @@ def _build_tabs(counts: Counter[str]) -> Iterator[tuple[str, str, str]]:
     for key, (label, statuses) in TABS.items():
         count = sum(counts[status] for status in statuses)
         yield key, label, format_count(count, MAX_TAB_COUNT) if count else ""
-
-
-class DownloadView(Page[Any]):
-    """Streams a CSV file of the exports that match the filter, with times in UTC. It is never truncated."""
-
-    parent = navigation.EXPORTS
-    permission = "view_exportjob"
-
-    def get(self, request: HttpRequest, *_: Any, **__: Any) -> Any:
-        form = ExportFilterForm(request, request.GET)
-        back = HttpResponseRedirect(f"{self.get_back_url()}?{request.GET.urlencode()}")
-        if not form.is_valid():
-            return back
-        exports = form.get_exports().order_by(*NEWEST_FIRST.ordering())
-        if exports[MAX_DOWNLOAD_ROWS:].exists():
-            message = f"More than {MAX_DOWNLOAD_ROWS:,} exports match. Choose a shorter date range."
-            messages.warning(request, message)
-            return back
-        headers = {"Content-Disposition": 'attachment; filename="exports.csv"'}
-        return StreamingHttpResponse(_write_csv(exports), content_type="text/csv; charset=utf-8", headers=headers)
-
-
-def _write_csv(exports: QuerySet[ExportJob]) -> Iterator[str]:
-    yield ",".join(CSV_COLUMNS) + "\r\n"
-    file_rows = Subquery(AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows"))
-    name = Subquery(CreationRequest.objects.filter(job_id=OuterRef("id")).values("name"))
-    rows = exports.annotate(file_rows=file_rows, export_name=name).values_list(*CSV_COLUMNS.values())
-    # No cursor stays open: another thread may produce the next block, and close this one's connection meanwhile.
-    for row in rows:
-        line = io.StringIO()
-        csv.writer(line).writerow(map(_format_cell, row))
-        yield line.getvalue()
-
-
-def _format_cell(value: object) -> object:
-    if isinstance(value, bytes):
-        return value.hex()
-    return escape_formula(value)
 
 
 class ExportJobAdmin(ConsoleAdmin):

@@ -46,7 +46,7 @@ from exports.actions.schedule_checks import (
     list_exports_left_waiting,
 )
 from exports.admin.base import navigation
-from exports.admin.base.access import audit, audit_preview, may, require_permission
+from exports.admin.base.access import audit, may, require_permission
 from exports.admin.base.buttons import Button, Style, SubmitButton
 from exports.admin.base.colleagues import advise, ask_second_person
 from exports.admin.base.forms import ActionForm, long_text, radio_choice
@@ -69,7 +69,7 @@ from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.drafts import Draft
 from exports.contracts.versions import Versions, get_decision, load_versions, read_contract
-from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Tenant
+from exports.models import AuditEntry, ConnectionTest, ContractDecision, Destination, DestinationContract, Tenant
 from exports.queries.evidence_text import format_actor
 from exports.transports.base import get_transport, get_transport_class
 
@@ -358,7 +358,7 @@ class VersionView(PartnerFormPage):
         # An author chooses the conditions, and could probe contacts with them. Self-approval does not change that.
         if not may(self.request, APPROVE) or self.is_own:
             return CountPrecision.WITHHELD
-        audit_preview(self.request, self.destination.tenant_id, "Counted contacts", self.get_title())
+        AuditEntry.objects.record_preview(self.actor, "Counted contacts", self.destination.tenant_id, self.get_title())
         return CountPrecision.ROUNDED
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:

@@ -14,7 +14,7 @@ from django.utils.text import capfirst
 
 from exports.admin.base.access import may
 from exports.admin.base.colleagues import advise
-from exports.admin.base.formats import counted, round_count
+from exports.admin.base.formats import counted
 from exports.admin.base.views import Notice
 from exports.admin.conditions import list_idle_exclusions
 from exports.admin.contract_text import ChangedTerm, describe_format, get_field_label
@@ -31,6 +31,7 @@ from exports.files.exclusions import describe_compared_fields
 from exports.files.selections import list_schedule_conditions
 from exports.files.source import ContactQuery
 from exports.models import Destination, Schedule
+from exports.support.rounding import describe_rounded, round_count
 
 
 def review_effect(
@@ -151,7 +152,7 @@ def _count_contacts(
     query = ContactQuery(tenant_id, after.model_copy(update={"one_row_per": None}), fields)
     try:
         if precision is CountPrecision.ROUNDED:
-            return f"{capfirst(round_count(query.count()))} contacts", None
+            return f"{capfirst(describe_rounded(round_count(query.count())))} contacts", None
         if before is None or (before.filters == after.filters and not changes_exclusions(before, after, fields)):
             return counted(query.count(), "contact"), None
         difference = compare_selections(ContactQuery(tenant_id, before, fields), query)

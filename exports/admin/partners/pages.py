@@ -58,7 +58,7 @@ MAX_RECENT: Final = 5
 MAX_CONDITION_LINES: Final = 3
 
 
-def _find_completion_times(destination: Destination | OuterRef) -> QuerySet[Any]:
+def find_completion_times(destination: Destination | OuterRef) -> QuerySet[Any]:
     completed = ExportJob.objects.filter(~has_unfetched_file(), destination=destination, status=Status.COMPLETED)
     latest_first = completed.filter(delivery_authorized_at__isnull=False).order_by("-delivery_authorized_at")
     return latest_first.values_list("delivery_authorized_at", flat=True)
@@ -96,7 +96,7 @@ class PartnerView(PartnerPage):
             declined_version=latest if latest and awaits_answer(request, latest, versions) else None,
             other_versions=[(version, get_version_badge(version, versions)) for version in other_versions],
             draft=draft,
-            last_completed_at=_find_completion_times(destination).first(),
+            last_completed_at=find_completion_times(destination).first(),
             recent=load_situations(list(jobs.order_by("-created_at", "-id")[:MAX_RECENT])),
             schedules=destination.schedules.order_by("next_run_at"),
             history=AuditEntry.objects.about(destination)[:MAX_RECENT],
@@ -235,7 +235,7 @@ class DestinationAdmin(ConsoleAdmin):
         partners: QuerySet[Destination] = super().get_queryset(request)
         return partners.prefetch_related("schedules").annotate(
             is_held=Exists(find_partner_holds(OuterRef("id"), OuterRef("tenant_id"))),
-            last_completed_at=Subquery(_find_completion_times(OuterRef("id"))[:1]),
+            last_completed_at=Subquery(find_completion_times(OuterRef("id"))[:1]),
         )
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:

@@ -19,7 +19,6 @@ from django.utils import timezone
 from exports.access import TenantScope, actor_name
 from exports.admin.base import navigation
 from exports.admin.base.access import (
-    PREVIEW_AUDIT_INTERVAL,
     may,
     require_permission,
     selected_scope,
@@ -33,7 +32,7 @@ from exports.admin.privacy.search import BUSY
 from exports.choices import LinkState
 from exports.contacts.fields import get_fields
 from exports.models import AuditEntry, PrivacyLink, PrivacyNotice, PrivacyRequest, RequestKind
-from exports.models.audit import format_contact_numbers
+from exports.models.audit import PREVIEW_AUDIT_INTERVAL, format_contact_numbers
 from exports.privacy.requests import DecidedError, decide_match
 from exports.privacy.subjects import Match, SubjectError, find_all_matches
 from exports.queries.exports import as_uuid

@@ -31,8 +31,11 @@ class Command(BaseCommand):
         parser.add_argument("--reason", default=DEFAULT_REASON, help="shown to the approver")
         parser.add_argument("--credential", type=Path, metavar="FILE", help='JSON, such as {"password": "…"}')
         parser.add_argument("--check", action="store_true", help="print the difference without changing anything")
+        parser.add_argument("--exit-code", action="store_true", help="with --check, exit with 1 if the file differs")
 
     def handle(self, *_: Any, file: Path, credential: Path | None, check: bool, **options: Any) -> None:
+        if options["exit_code"] and not check:
+            raise CommandError("--exit-code needs --check. Nothing was changed.", returncode=2)
         tenant = Tenant.objects.filter(slug=options["tenant"]).first()
         author = User.objects.filter(username=options["author"], is_active=True).first()
         if tenant is None or author is None:
@@ -62,3 +65,5 @@ class Command(BaseCommand):
         for text in (proposal.difference, outcome, *proposal.notes):
             if text:
                 self.stdout.write(f"{text}\n")
+        if options["exit_code"] and proposal.is_changed:
+            raise SystemExit(1)

@@ -16,21 +16,27 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 PRINT_MODULES = """
 import gc, sys
-from config.cli import SCRIPTED_COMMANDS, load_application
-for command in SCRIPTED_COMMANDS:
+from config.cli import load_application
+for command in sys.argv[1:]:
     load_application(command)
 assert gc.isenabled()
 print(*sys.modules)
 """
+USERS_OF_THE_API = {"start_export", "list_exports", "cancel_export"}
 
 
-def test_scripted_commands_load_neither_the_console_nor_the_api(stack: Stack, spool: Path) -> None:
+@pytest.mark.parametrize(
+    ("commands", "unneeded"),
+    [(SCRIPTED_COMMANDS - USERS_OF_THE_API, "rest_framework.serializers"), (USERS_OF_THE_API, "exports.api.urls")],
+)
+def test_scripted_commands_load_none_of_the_console(stack: Stack, spool: Path, commands, unneeded) -> None:
     environment = worker_environment(stack.broker.url(), spool, "api")
-    command = [sys.executable, "-c", PRINT_MODULES]
+    command = [sys.executable, "-c", PRINT_MODULES, *commands]
     done = subprocess.run(
         command, env=environment, cwd=BASE_DIR, capture_output=True, text=True, check=True, timeout=60
     )
 
     modules = set(done.stdout.split())
-    assert {f"exports.management.commands.{name}" for name in SCRIPTED_COMMANDS} <= modules
-    assert modules.isdisjoint({"exports.admin.base.views", "rest_framework.serializers", "paramiko", "botocore"})
+    assert {f"exports.management.commands.{name}" for name in commands} <= modules
+    assert modules.isdisjoint({unneeded, "paramiko", "botocore"})
+    assert not [name for name in modules if name.startswith(("exports.admin.", "reconciliation.admin."))]

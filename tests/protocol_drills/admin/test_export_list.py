@@ -91,7 +91,7 @@ def test_filters_return_only_matching_exports(viewer: RoleClient, destination: D
 def test_csv_download_is_refused_if_it_exceeds_the_row_limit(
     viewer: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("exports.admin.exports.changelist.MAX_DOWNLOAD_ROWS", 1)
+    monkeypatch.setattr("exports.admin.exports.report.MAX_DOWNLOAD_ROWS", 1)
     partner = DestinationFactory.create(tenant=tenant, name="=1+1")
     job = ExportFactory.create(destination=partner, completed=True)
     ExportFactory.create(destination=partner)
@@ -106,13 +106,13 @@ def test_csv_download_is_refused_if_it_exceeds_the_row_limit(
 def test_csv_download_survives_a_change_of_connection(viewer: RoleClient, tenant: Tenant) -> None:
     """The web server produces each block of a long response in whichever thread is free."""
     ExportBatchFactory.create(destination=DestinationFactory.create(tenant=tenant), count=2_001)
-    lines = viewer.get(f"{EXPORTS}download/").streaming_content
+    blocks = viewer.get(f"{EXPORTS}download/").streaming_content
 
     with role("api"):
-        _header, _first_row = next(lines), next(lines)
+        start = next(blocks) + next(blocks)
         connections["api"].close()
 
-        assert len(list(lines)) == 2_000
+        assert (start + b"".join(blocks)).count(b"\n") == 1 + 2_001
 
 
 def test_export_list_shows_the_status_of_each_export(viewer: RoleClient, destination: Destination) -> None:

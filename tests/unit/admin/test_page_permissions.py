@@ -51,7 +51,9 @@ PAGES: dict[tuple[str, ...], dict[str, str]] = {
         "sync_": "new edit run delete",
         "file_sync_": "choice new edit",
     },
-    (ADMINISTRATORS, "Export auditors"): {"": "audit_log audit_log_download team team_member exports_client_change"},
+    (ADMINISTRATORS, "Export auditors"): {
+        "": "audit_log audit_log_download reports partner_report privacy_report team team_member exports_client_change"
+    },
     (ADMINISTRATORS,): {
         "": "rewind exports_schedule_add exports_hold_pause exports_hold_freeze",
         "exports_destination_": "new apply copy settings archive deletion_request host_key"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from exports.admin.base.formats import round_count
+from exports.support.rounding import describe_rounded, round_count
 
 
 @pytest.mark.parametrize(
@@ -10,4 +10,4 @@ from exports.admin.base.formats import round_count
     [(0, "fewer than 10"), (9, "fewer than 10"), (10, "about 10"), (626, "about 630"), (2_036, "about 2,000")],
 )
 def test_rounded_count_hides_its_last_digits(count: int, expected: str) -> None:
-    assert round_count(count) == expected
+    assert describe_rounded(round_count(count)) == expected
