@@ -35,7 +35,7 @@ _PADDED: Final = sql.SQL(r"""
              THEN replace(value, encode(number, 'escape'), lpad(encode(number, 'escape'), 6, '0'))
              ELSE regexp_replace(regexp_replace(value, '[0-9]+', '00000\&', 'g'), '0*([0-9]{{6}})', '\1', 'g') END
  FROM (SELECT value, btrim(textsend(value), {others}) FROM (SELECT {text} OFFSET 0) plain (value) OFFSET 0)
-      trimmed (value, number))""")
+      trimmed (value, number)) COLLATE "C" """)
 _AROUND_NUMBER: Final = f"{_COMMONEST},'/".encode().translate(None, b"0123456789")
 
 
