@@ -39,7 +39,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         forms.URLField(
             label="URL",
             assume_scheme="https",
-            error_messages={"invalid": INVALID_URL},
+            error_messages={"invalid": INVALID_URL.replace("%", "%%")},  # Django formats it with the value.
             help_text="The endpoint of the webhook, Slack or Teams.",
         )
     )

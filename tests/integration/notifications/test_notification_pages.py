@@ -6,6 +6,7 @@ from config.dev.demo.receivers import WebhookReceiver
 from exports.feed_kinds import FeedKind
 from exports.models import AuditEntry, Interval, RefusedEvent, Subscription, SubscriptionSecret
 from exports.notifications.subscribe import issue_secret
+from exports.support.http_client import INVALID_URL
 from tests.support.console.pages import find_link, get_choices, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import FeedEventFactory, SubscriptionFactory, UserFactory
@@ -108,3 +109,10 @@ def test_user_deletes_her_own_notification_but_not_the_one_of_her_role(tenant):
 
     assert "clear “Enabled”" in text_of(refused)
     assert list(Subscription.objects.all()) == [default]
+
+
+def test_url_with_a_space_is_refused_at_its_field(tenant):
+    page = submit_form(sign_in_as("Export administrators", tenant), ADD, channel="webhook", url="https://a b.invalid/")
+
+    assert page.status_code == 400
+    assert page.context["form"].errors == {"url": [INVALID_URL]}
