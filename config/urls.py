@@ -5,6 +5,7 @@ from typing import Any
 
 from allauth.account import views as account
 from django.contrib import admin
+from django.core.exceptions import DisallowedHost
 from django.db import InterfaceError, OperationalError
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
@@ -17,6 +18,7 @@ from exports.admin.team.sso_callback import callback_view
 from exports.admin.team.urls import public_urls
 from exports.admin.transports.link.pages import CollectionView
 from exports.api import errors
+from exports.conf import get_settings
 from exports.operations import probes, prometheus
 
 account_pages: list[URLPattern | URLResolver] = [
@@ -54,13 +56,15 @@ def _is_json_endpoint(request: HttpRequest) -> bool:
     return request.path.startswith(("/api/", "/healthz/"))
 
 
-def _render_error(status: int) -> HttpResponse:
+def _render_error(status: int, template: str = "", **context: str) -> HttpResponse:
     # Rendered without the request, because its context processors may have raised the error, and would do so again:
     # on an account page, `console_header()` raises Http404 for an unknown tenant.
-    return HttpResponse(render_to_string(f"{status}.html"), status=status)
+    return HttpResponse(render_to_string(template or f"{status}.html", context), status=status)
 
 
-def handler400(*_: Any, **__: Any) -> HttpResponse:
+def handler400(_request: HttpRequest, exception: Exception) -> HttpResponse:
+    if isinstance(exception, DisallowedHost):
+        return _render_error(400, "wrong_address.html", public_url=get_settings().public_url)
     return _render_error(400)
 
 

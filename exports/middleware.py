@@ -45,6 +45,7 @@ def explain_proxy_headers(get_response: GetResponse) -> GetResponse:
             return get_response(request)
         if not _is_scheme_hidden(request):
             return get_response(request)
+        request.get_host()  # Whoever opens the address in WEB_BIND uses no proxy, and needs the page of this error.
         logger.warning("proxy_header_missing", extra={"detail": PROXY_ADVICE})
         return HttpResponse(PROXY_ADVICE, "text/plain; charset=utf-8", status=400)
 

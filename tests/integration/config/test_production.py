@@ -15,7 +15,9 @@ from django.test import Client
 plain, page = Client().get("/admin/account/login/"), Client().get("/admin/account/login/", secure=True)
 cookie = page.cookies["csrftoken"]
 proxies = [{"X-Forwarded-For": "192.0.2.1"}, {"X-Forwarded-Proto": "http", "Sec-Fetch-Mode": "navigate"}]
+bound = [Client().get("/", headers={"Host": "[::1]:8170"} | more) for more in ({}, {"Sec-Fetch-Mode": "navigate"})]
 print(json.dumps({
+    "bound": [[each.status_code, each.text] for each in bound],
     "proxied": [Client().get("/admin/", headers=headers).content.decode() for headers in proxies],
     "plain": [plain.status_code, plain.headers.get("Location", "")],
     "status": page.status_code,
@@ -63,3 +65,8 @@ def test_cookies_have_the_secure_httponly_and_samesite_attributes(response: dict
 
 def test_proxy_that_hides_https_gets_advice_instead_of_endless_redirects(response: dict[str, Any]) -> None:
     assert ["X-Forwarded-Proto: https" in text for text in response["proxied"]] == [True, True]
+
+
+def test_address_on_which_the_server_listens_names_the_right_one(response: dict[str, Any]) -> None:
+    link = '<a href="https://testserver">'
+    assert [(status, link in text) for status, text in response["bound"]] == [(400, True), (400, True)]
