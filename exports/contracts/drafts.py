@@ -8,7 +8,7 @@ import json
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from functools import cache, partial
-from typing import Any, get_origin
+from typing import Any, NamedTuple, get_origin
 
 from django.utils import timezone
 from pydantic import TypeAdapter, ValidationError
@@ -18,10 +18,11 @@ from pydantic_core import to_jsonable_python
 from exports.contracts.base import Applies, Terms
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import ContentTerms, Contract, flatten, get_term, list_groups, list_problems
-from exports.contracts.file_format import FileTerms, Layout
+from exports.contracts.file_format import FileTerms, Layout, find_unused_terms
 from exports.contracts.name_patterns import SUGGESTED_PATTERN
 from exports.contracts.selection import SelectionTerms
 from exports.contracts.versions import Versions, read_contract
+from exports.contracts.widths import WIDTH_PATH, remove_width
 from exports.errors import NewerDataError
 from exports.models import ContractDraft, Destination
 from exports.stored_formats import DRAFT
@@ -54,6 +55,21 @@ def find_inapplicable(terms: Mapping[str, Any]) -> set[str]:
         if not all(condition.holds(applicable) for condition in list_conditions(name)):
             del applicable[name]
     return set(defaults) - set(applicable)
+
+
+def fit_to_layout(terms: Mapping[str, Any]) -> dict[str, Any]:
+    """Leave out what a draft keeps only for the case that its user returns to another layout."""
+    layout = terms.get("layout", Layout.CSV)
+    unused = find_unused_terms(layout)
+    fitted = {name: value for name, value in terms.items() if name not in unused}
+    if layout != Layout.FIXED_WIDTH:
+        fitted["columns"] = [remove_width(column) for column in terms.get("columns", ())]
+    return fitted
+
+
+def make_contract(terms: Mapping[str, Any]) -> Contract:
+    """Return the contract that a draft's terms propose, or raise ValidationError."""
+    return Contract.from_flat(fit_to_layout(terms))
 
 
 class Draft:
@@ -93,6 +109,10 @@ class Draft:
         return {**self._base, **self.record.changes, "kind": self.destination.kind}
 
     @property
+    def changes_contract(self) -> bool:
+        return bool(self.record.changes) and self._complete(fit_to_layout(self.terms)) != self._complete(self._base)
+
+    @property
     def is_outdated(self) -> bool:
         return bool(self.record.base_version != self.versions.latest_number)
 
@@ -108,9 +128,8 @@ class Draft:
         Any term missing from `terms` is reset to its default. If the credential has changed, the terms that
         identify the server are also saved, even if they are unchanged.
         """
-        values = {name: _normalize(name, terms.get(name, default)) for name, default in self._defaults.items()}
-        # A version from an earlier release lacks the newer keys of its columns.
-        changes = {name: value for name, value in values.items() if value != _normalize(name, self._base[name])}
+        values, base = self._complete(terms), self._complete(self._base)
+        changes = {name: value for name, value in values.items() if value != base[name]}
         if "credential_id" in changes:
             # Pin the server's terms, so that another user's proposal cannot send the new credential elsewhere.
             changes |= {name: values[name] for name in get_terms_class(self.destination.kind).server_terms}
@@ -119,24 +138,38 @@ class Draft:
             **self._key, defaults=row | {"base_version": self.record.base_version}
         )
 
+    def _complete(self, terms: Mapping[str, Any]) -> dict[str, Any]:
+        """Return all terms in a form that can be compared. A version from an earlier release lacks the newer keys."""
+        return {name: _normalize(name, terms.get(name, default)) for name, default in self._defaults.items()}
+
     def discard(self) -> None:
         ContractDraft.objects.filter(**self._key).delete()
 
 
-def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
-    """Return a pair `(term name, error message)` for each validation error in a draft contract.
+class Problem(NamedTuple):
+    path: str
+    message: str
+
+    @property
+    def term(self) -> str:
+        """The term at which the editor lets the user correct it. Widths are entered with the layout."""
+        return "layout" if WIDTH_PATH.fullmatch(self.path) else self.path.partition(".")[0]
+
+
+def find_problems(terms: Mapping[str, Any]) -> list[Problem]:
+    """Return the validation errors in a draft contract.
 
     The contract's terms are divided into groups, and each group is first validated on its own. Rules that span
     several groups are checked only if all groups are valid.
     """
+    terms = fit_to_layout(terms)
     group_parsers = [partial(_parse, group) for group in list_groups(terms["kind"])]
-    if problems := _list_problems_by_term(group_parsers, terms):
-        return problems
-    return _list_problems_by_term([Contract.from_flat], terms)
+    return _collect_problems(group_parsers, terms) or _collect_problems([Contract.from_flat], terms)
 
 
 def make_preview_contract(terms: Mapping[str, Any]) -> ContentTerms:
     """Return the terms for previewing a draft's file, even if they conflict. Raise ValidationError for a bad value."""
+    terms = fit_to_layout(terms)
     selection_terms = dict(_parse(SelectionTerms, terms))
     file_terms = dict(_parse(FileTerms, terms))
     if file_terms["layout"] is Layout.FIXED_WIDTH:  # Without fitting widths, there is nothing to show.
@@ -148,21 +181,16 @@ def _parse(group: type[Terms], terms: Mapping[str, Any]) -> Terms:
     return group.model_validate({name: value for name, value in terms.items() if name in group.model_fields})
 
 
-def _list_problems_by_term(
+def _collect_problems(
     parsers: Iterable[Callable[[Mapping[str, Any]], Terms]], terms: Mapping[str, Any]
-) -> list[tuple[str, str]]:
+) -> list[Problem]:
     problems: dict[str, list[str]] = {}
     for parse in parsers:
         try:
             parse(terms)
         except ValidationError as error:
             problems |= list_problems(error)
-
-    pairs = []
-    for path, messages in problems.items():
-        term_name, _, _ = path.partition(".")
-        pairs += [(term_name, message) for message in messages]
-    return pairs
+    return [Problem(path, message) for path, messages in problems.items() for message in messages]
 
 
 def _normalize(name: str, value: object) -> object:

@@ -178,9 +178,7 @@ class FileTerms(Terms):
     @property
     def unused_terms(self) -> dict[str, FieldInfo]:
         """The terms that have no meaning in the chosen layout."""
-        broken = [rule for rule in (_ONLY_CSV, _UNLESS_WORKBOOK) if not rule.holds({"layout": self.layout})]
-        terms = FileTerms.model_fields.items()
-        return {name: term for name, term in terms if any(rule in term.metadata for rule in broken)}
+        return find_unused_terms(self.layout)
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         yield from super().find_conflicts()
@@ -200,7 +198,7 @@ class FileTerms(Terms):
             yield "file_name", f"The file is not encrypted, although it is named {encrypted}. Add the partner's key."
 
     def _find_layout_conflicts(self) -> Iterator[tuple[str, str]]:
-        # The editor resets these terms, but a partner file can have them.
+        # A draft leaves these terms out, but a partner file can have them.
         for name, term in self.unused_terms.items():
             if getattr(self, name) != term.default:
                 yield name, "This term has no meaning in the chosen layout. Remove it."
@@ -221,3 +219,9 @@ class FileTerms(Terms):
             )
         if self.layout is Layout.FIXED_WIDTH and self.encoding is Encoding.UTF_8_SIG:
             yield "encoding", "A byte order mark would shift the first record. Choose UTF-8 without it."
+
+
+def find_unused_terms(layout: str) -> dict[str, FieldInfo]:
+    broken = [rule for rule in (_ONLY_CSV, _UNLESS_WORKBOOK) if not rule.holds({"layout": layout})]
+    terms = FileTerms.model_fields.items()
+    return {name: term for name, term in terms if any(rule in term.metadata for rule in broken)}

@@ -1,14 +1,18 @@
 """The rules that relate the widths of a contract's columns to its layout."""
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterator, Mapping
 from datetime import date
-from typing import Final
+from typing import Any, Final
 
 from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.file_format import FileTerms, Layout
 from exports.contracts.records import render_record
 from exports.contracts.selection import Alignment, Column, SelectionTerms
 
+WIDTH_KEYS: Final = ("width", "align", "pad")
+WIDTH_PATH: Final = re.compile(r"columns\.(?P<index>\d+)\.width")
+"""Matches the path of a problem with one column's width."""
 _EXTERNAL_ID: Final = "external_id"
 """As in `exports.contacts.fields`, which terms cannot import because it needs Django."""
 
@@ -22,17 +26,22 @@ def get_record_length(selection: SelectionTerms) -> int:
     return sum(column.width or 0 for column in selection.columns)
 
 
+def remove_width(column: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in column.items() if name not in WIDTH_KEYS}
+
+
 def find_width_conflicts(selection: SelectionTerms, file: FileTerms) -> Iterator[tuple[str, str]]:
-    """Yield conflicts like `Terms.find_conflicts()`. They are the layout's, since the editor has the widths there."""
+    """Yield conflicts like `Terms.find_conflicts()`."""
     if file.layout is not Layout.FIXED_WIDTH:
         if any(column.width for column in selection.columns):
             yield "layout", "Only the columns of a fixed-width file have a width."
         return
 
-    for column in selection.columns:
+    for index, column in enumerate(selection.columns):
         if problem := _find_problem(column, selection, file):
-            yield "layout", problem
-            return
+            yield f"columns.{index}.width", problem
+    if not all(column.width for column in selection.columns):
+        return
     length = get_record_length(selection)
     for name in ("header_record", "trailer_record"):
         # The name and the number of rows are known only to the build, which checks again.

@@ -39,8 +39,8 @@ from exports.admin.partners.mailing import describe_suggestion, has_addresses, s
 from exports.admin.schedules.notices import warn_of_rejections
 from exports.contacts.conditions import FilterEntry, read_stored
 from exports.contacts.fields import EXTERNAL_ID
-from exports.contracts.contract import ContentTerms, Contract, flatten, list_problems
-from exports.contracts.drafts import Draft, find_problems, make_preview_contract
+from exports.contracts.contract import ContentTerms, flatten, list_problems
+from exports.contracts.drafts import Draft, find_problems, make_contract, make_preview_contract
 from exports.contracts.presets import load_presets
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
@@ -93,13 +93,13 @@ class EditorPage(PartnerPage):
 
         terms = self.draft.terms
         problems = []
-        for name, message in find_problems(terms):
-            problems.append(DraftProblem(step_by_term[name], f"{get_label(name)}: {message}"))
+        for problem in find_problems(terms):
+            problems.append(DraftProblem(step_by_term[problem.term], f"{get_label(problem.term)}: {problem.message}"))
 
         # Only a valid contract can be checked against the contact fields.
         if not problems:
             try:
-                self.get_query(Contract.from_flat(terms)).validate()
+                self.get_query(make_contract(terms)).validate()
             except SelectionError as error:
                 problems.append(DraftProblem(step_by_term["columns"], str(error)))
 
@@ -248,8 +248,8 @@ class StepView(EditorPage):
 
         # The problem may be in the columns, which does not keep the contacts from being counted.
         with suppress(ValidationError, SelectionError, OperationalError):
-            conditions_only = {name: terms[name] for name in ("purposes", "filters", "is_stop_file")}
-            query = self.get_query(make_preview_contract(conditions_only | {"columns": [EXTERNAL_ID]}))
+            conditions_only = {name: terms[name] for name in ("purposes", "filters", "is_stop_file") if name in terms}
+            query = self.get_query(make_preview_contract(conditions_only | {"columns": [{"field": EXTERNAL_ID}]}))
             if not self.may_count(query.contract):
                 return context | {"withheld": WITHHELD, "count": None}
             context |= {"withheld": "", "count": query.count()}
@@ -260,7 +260,7 @@ class StepView(EditorPage):
         live = SimpleLazyObject(lambda: self.get_preview(terms))
         name = ""
         with suppress(ValidationError):  # The last step then says it.
-            name = Contract.from_flat(terms).name_for_selections
+            name = make_contract(terms).name_for_selections
         return self.render(form=form, live=live, name_for_selections=name, status=status)
 
 
@@ -349,7 +349,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
         if problems:
             return problems
         try:
-            filters = Contract.from_flat(self.draft.terms).filters
+            filters = make_contract(self.draft.terms).filters
             check_typed_conditions(filters, self.contact_fields, self.stored_conditions)
         except SelectionError as error:
             return [DraftProblem(SelectionStep.step, str(error))]
@@ -370,7 +370,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
             return context
 
         active = read_contract(self.destination.active_contract_id)
-        contract = Contract.from_flat(self.draft.terms)
+        contract = make_contract(self.draft.terms)
         precision = CountPrecision.EXACT if self.may_count(contract) else CountPrecision.WITHHELD
         # A draft keeps the schedules of the proposal that it builds on.
         schedule_changes = list_changes_on_approval(self.versions.proposed)
@@ -390,7 +390,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
         target = request.POST.get("goto", "")
         if target in _GOTO_TARGETS:
             return redirect(destination_url(self.destination, target))
-        if self.versions.base and not self.draft.record.changes:  # for example, after a double click
+        if self.versions.base and not self.draft.changes_contract:  # for example, after a double click
             return redirect(version_url(self.versions.base))
         return super().post(request, *args, **kwargs)
 
@@ -402,7 +402,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
         if form.cleaned_data["fingerprint"] == self.draft.fingerprint:
             version = propose_contract(
                 self.destination,
-                Contract.from_flat(self.draft.terms),
+                make_contract(self.draft.terms),
                 expected_version=self.versions.latest_number,
                 reason=form.cleaned_data["reason"],
                 proposed_by=self.actor,

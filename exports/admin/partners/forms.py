@@ -22,7 +22,7 @@ from exports.admin.contract_text import describe_choice, get_label
 from exports.admin.exports.action_page import ExportAction
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet, SortKeyFormSet
 from exports.admin.partners.mailing import has_addresses
-from exports.admin.partners.widths import WidthForms, remove_width
+from exports.admin.partners.widths import WidthForm, WidthForms
 from exports.choices import TransportKind
 from exports.contacts.conditions import FilterEntry, read_stored
 from exports.contracts.base import Terms
@@ -30,11 +30,12 @@ from exports.contracts.checks import list_time_zones
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, get_term
 from exports.contracts.delivery import DeliveryTerms
-from exports.contracts.drafts import Draft, find_inapplicable, find_problems, get_defaults, list_conditions
-from exports.contracts.file_format import FileTerms, Layout, Packing, correct_extensions
+from exports.contracts.drafts import Draft, Problem, find_inapplicable, find_problems, get_defaults, list_conditions
+from exports.contracts.file_format import FileTerms, Layout, Packing, correct_extensions, find_unused_terms
 from exports.contracts.pgp import find_key_problem, find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
+from exports.contracts.widths import WIDTH_PATH
 from exports.files.conditions import Fields
 from exports.files.opt_outs import selects_opt_outs
 from exports.models import Destination
@@ -204,12 +205,13 @@ class StepForm(forms.Form):
     def clean(self) -> None:
         """Copy the submitted values into `terms`, and validate the resulting contract.
 
-        A term that does not apply is reset, so that a leftover value cannot take effect unseen. Errors that belong to
-        other steps are ignored.
+        A term that does not apply is reset, so that a leftover value cannot take effect unseen. Those of another layout
+        stay; see `fit_to_layout()`. Errors that belong to other steps are ignored.
         """
+        reset = self.inapplicable - find_unused_terms(self.cleaned_data.get("layout") or Layout.CSV).keys()
         for name in self.plain_terms:
             value = self.cleaned_data.get(name, "")
-            if value == "" or name in self.inapplicable:
+            if value == "" or name in reset:
                 self.terms.pop(name, None)
             elif isinstance(value, str):
                 self.terms[name] = value.replace("\r\n", "\n")
@@ -218,10 +220,14 @@ class StepForm(forms.Form):
         for name, formset in self.formsets.items():
             self.terms[name] = formset.rows
 
-        for name, message in find_problems(self.terms):
-            is_shown_at_row = name in self.formsets and not self.formsets[name].is_valid()
-            if name in self.term_names and name not in self.errors and not is_shown_at_row:
-                self.add_error(name if name in self.fields else None, f"{get_label(name)}: {message}")
+        for problem in find_problems(self.terms):
+            self.show_problem(problem)
+
+    def show_problem(self, problem: Problem) -> None:
+        name = problem.term
+        is_shown_at_row = name in self.formsets and not self.formsets[name].is_valid()
+        if name in self.term_names and name not in self.errors and not is_shown_at_row:
+            self.add_error(name if name in self.fields else None, f"{get_label(name)}: {problem.message}")
 
 
 class Handout(NamedTuple):
@@ -360,10 +366,29 @@ class FileForm(StepForm):
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         # Hidden inputs wait with the suggested values, so a download that returns to CSV is safe for spreadsheets.
         suggested = get_terms_class(terms["kind"]).suggested_terms
-        waiting = {name: suggested[name] for name in suggested.keys() & find_inapplicable(terms)}
+        defaults = get_defaults(terms["kind"])
+        hidden = suggested.keys() & find_inapplicable(terms)
+        waiting = {name: suggested[name] for name in hidden if terms[name] == defaults[name]}
         super().__init__(data, terms=terms | waiting, contact_fields=contact_fields)
         self.widths = WidthForms(data, terms["columns"])
         self.has_widths = self["layout"].value() == Layout.FIXED_WIDTH
+
+    @property
+    def shown_widths(self) -> list[WidthForm]:
+        return self.widths.forms if self.has_widths else []
+
+    @property
+    def offers_pgp(self) -> bool:
+        """A workbook cannot be encrypted. Only the user may remove a key, so one that is there stays in sight."""
+        return self["layout"].value() != Layout.WORKBOOK or bool(self["pgp_keys"].value() or self["pgp_keys"].errors)
+
+    def is_valid(self) -> bool:
+        return super().is_valid() and not any(form.errors for form in self.shown_widths)
+
+    def show_problem(self, problem: Problem) -> None:
+        at_width = WIDTH_PATH.fullmatch(problem.path)
+        if not (at_width and self.widths.show_problem(int(at_width["index"]), problem.message)):
+            super().show_problem(problem)
 
     @property
     def main_inputs(self) -> list[forms.BoundField]:
@@ -394,9 +419,7 @@ class FileForm(StepForm):
             file_name, before=_get_packing(self.initial), after=_get_packing(self.cleaned_data)
         )
         self.replace_input("file_name", file_name)
-        self.terms["columns"] = (
-            self.widths.apply() if self.has_widths else list(map(remove_width, self.terms["columns"]))
-        )
+        self.terms["columns"] = self.widths.apply()
         super().clean()
 
         keys = self.cleaned_data.get("pgp_keys")

@@ -9,7 +9,6 @@ from django import forms
 
 from exports.admin.base.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
 from exports.admin.contract_text import describe_choice
-from exports.admin.partners.widths import WIDTH_KEYS
 from exports.choices import FieldRole, FieldType
 from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contracts.column_formats import FORMATS, ColumnFormat
@@ -24,6 +23,7 @@ from exports.contracts.selection import (
     LetterCase,
     SortKey,
 )
+from exports.contracts.widths import WIDTH_KEYS
 from exports.files.columns import get_column_fields
 from exports.files.conditions import Fields, get_field
 from exports.imports.mapping.headers import find_id_column, match_headers

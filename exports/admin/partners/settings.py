@@ -66,9 +66,9 @@ class AddPartnerForm(ActionForm):
         """Validate the first terms of the chosen transport by the rules of its contracts, and keep them in `terms`."""
         if kind := self.cleaned_data.get("kind"):
             self.terms = {name: self.cleaned_data.get(name, "") for name in get_connection_form(kind).first_terms}
-            for name, message in find_problems(self.terms | {"kind": kind}):
-                if name in self.terms:
-                    self.add_error(name, message)
+            for problem in find_problems(self.terms | {"kind": kind}):
+                if problem.term in self.terms:
+                    self.add_error(problem.term, problem.message)
 
 
 class AddPartnerView(FormPage[Any]):

@@ -1,7 +1,6 @@
 """The editor's inputs for the width, alignment and pad character of each column of a fixed-width file."""
 
 from collections.abc import Iterator, Sequence
-from typing import Final
 
 from django import forms
 from django.http import QueryDict
@@ -9,8 +8,7 @@ from django.http import QueryDict
 from exports.admin.base.rows import Row
 from exports.admin.contract_text import describe_choice
 from exports.contracts.selection import MAX_WIDTH, Alignment
-
-WIDTH_KEYS: Final = ("width", "align", "pad")
+from exports.contracts.widths import WIDTH_KEYS, remove_width
 
 
 class WidthForm(forms.Form):
@@ -47,18 +45,20 @@ class WidthForms:
         return iter(self.forms)
 
     def apply(self) -> list[Row]:
-        """Return the columns with what was entered. A column whose inputs are invalid gets no width."""
+        """Return the columns with the valid inputs. Without a width, the others have no meaning."""
         columns = []
         for column, form in zip(self._columns, self.forms, strict=True):
             if not form.is_bound:
                 columns.append(column)
-            elif form.is_valid() and form.cleaned_data["width"]:
-                entered = {name: form.cleaned_data[name] for name in WIDTH_KEYS if form.cleaned_data[name]}
-                columns.append(remove_width(column) | entered)
-            else:
-                columns.append(remove_width(column))
+                continue
+            valid = [name for name in WIDTH_KEYS if name not in form.errors]
+            entered = {name: form.cleaned_data[name] for name in valid if form.cleaned_data[name]}
+            columns.append(remove_width(column) | (entered if "width" in entered else {}))
         return columns
 
-
-def remove_width(column: Row) -> Row:
-    return {name: value for name, value in column.items() if name not in WIDTH_KEYS}
+    def show_problem(self, index: int, message: str) -> bool:
+        """Show a problem at its column, unless an invalid input explains it. Return False if it was not posted."""
+        form = self.forms[index]
+        if form.is_valid():
+            form.add_error("width", message)
+        return form.is_bound

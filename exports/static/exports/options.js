@@ -26,12 +26,18 @@
         key.value = titles.includes(chosen) ? chosen : "";
     }
 
+    function followLayout({ layout, pgp_keys: keys }) {
+        form.querySelector("#widths").hidden = layout.value !== "fixed_width";
+        const isInUse = keys.value || keys.ariaInvalid || keys === document.activeElement;
+        form.querySelector("#encryption").hidden = layout.value === "workbook" && !isInUse;
+    }
+
     function update() {
         for (const input of form.querySelectorAll("[data-applies]")) {
             getWrapper(input).hidden = !JSON.parse(input.dataset.applies).every(holds);
         }
         if (form.elements.key_column) followColumns(form.elements);
-        if (form.elements.layout) form.querySelector("#widths").hidden = form.elements.layout.value !== "fixed_width";
+        if (form.elements.layout) followLayout(form.elements);
     }
 
     form.addEventListener("input", update);

@@ -172,3 +172,22 @@ def test_abridged_pickers_offer_every_field_to_the_keyboard(
         page.get_by_role("button", name="Continue").click()
     first, second = ContractDraft.objects.get().changes["columns"]
     assert (first["field"], second["joined_with"]) == ("postal_code", ["family_name"])
+
+
+def test_layout_decides_whether_widths_and_encryption_are_offered(
+    open_tab: Callable[..., BrowserTab], approved_destination: Destination
+) -> None:
+    ann = open_tab(UserFactory.create(tenants=[approved_destination.tenant], role=ADMINISTRATORS))
+    page = ann.open(destination_url(approved_destination, "contract_file"))
+    layout, keys = page.get_by_label("Layout"), page.get_by_label("PGP keys")
+
+    layout.select_option("workbook")
+    expect(keys).to_be_hidden()
+    expect(page.locator("#widths")).to_be_hidden()
+
+    layout.select_option("fixed_width")
+    expect(page.locator("#widths")).to_be_visible()
+    keys.fill("a key")
+    layout.focus()
+    layout.select_option("workbook")
+    expect(keys).to_be_visible()

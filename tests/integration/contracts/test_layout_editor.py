@@ -1,10 +1,12 @@
 """Order, letter case and layouts, from the editor to the approval, and in partner files."""
 
+import re
 import tomllib
 from typing import Any
 
 import pytest
 
+from config.dev.demo.plan import make_ad_platform_terms
 from exports.actions.partner_format import PartnerFile, format_file
 from exports.admin.partners.base import destination_url
 from exports.contacts.fields import get_fields
@@ -109,11 +111,69 @@ def test_widths_from_a_stale_tab_are_not_given_to_other_columns(editor: Editor) 
     assert "needs a width" in text_of(editor.submit("file", 400, **stale | FIXED | WIDTHS))
 
 
-def test_another_layout_drops_the_widths(editor: Editor) -> None:
+def test_contract_in_another_layout_has_no_widths(editor: Editor) -> None:
     editor.submit("file", **FIXED, **WIDTHS)
     editor.submit("file", layout="workbook")
 
     assert [column.width for column in editor.propose().columns] == [None, None]
+
+
+@pytest.mark.parametrize(
+    ("terms", "other"),
+    [
+        (FIXED | WIDTHS, "csv"),
+        (FIXED | WIDTHS | {"header": ""}, "workbook"),
+        ({"layout": "csv", "delimiter": ";", "encoding": "ascii"}, "workbook"),
+    ],
+)
+def test_terms_of_a_layout_return_with_it(editor: Editor, terms: dict[str, str], other: str) -> None:
+    editor.submit("file", **terms)
+    before = ContractDraft.objects.get().changes
+
+    editor.submit("file", layout=other)
+    editor.submit("selection")
+    editor.submit("file", layout=terms["layout"])
+
+    assert ContractDraft.objects.get().changes == before
+
+
+def test_widths_that_wait_for_their_layout_are_no_change(editor: Editor) -> None:
+    editor.submit("file", layout="fixed_width", status=400, **WIDTHS)
+    editor.submit("file", layout="csv")
+
+    assert "You have not changed anything." in text_of(editor.user.get(editor.get_url("review")))
+    assert editor.read_inputs("file")["widths-1-width"] == "14"
+
+
+@pytest.mark.parametrize(
+    ("entered", "problems"),
+    [
+        ({"widths-0-width": "", "widths-1-width": ""}, ["a width for “external_id”", "a width for “family_name”"]),
+        ({"widths-0-pad": "0", "widths-1-width": "3"}, ["Pad “external_id” with spaces", "“family_name” is wider"]),
+        ({"widths-0-width": "0", "widths-1-pad": "ü"}, ["greater than or equal to 1", "one ASCII character"]),
+    ],
+)
+def test_errors_of_widths_come_together_at_their_columns(
+    editor: Editor, entered: dict[str, str], problems: list[str]
+) -> None:
+    page = editor.submit("file", 400, **FIXED | WIDTHS | entered).text
+
+    summary = re.findall(r'<a href="#id_widths-(\d)-\w+">([^<]+)', page)
+    assert summary == re.findall(r'class="field-error" id="id_widths-(\d)-\w+_error">([^<]+)', page)
+    assert [number for number, _ in summary] == ["0", "1"]
+    assert all(problem in message for problem, (_, message) in zip(problems, summary, strict=True))
+    assert "Layout:" not in page
+
+
+def test_workbook_offers_no_pgp_but_never_drops_a_key(editor: Editor) -> None:
+    hidden = re.compile(r'id="encryption"\s+hidden')
+    assert not hidden.search(editor.user.get(editor.get_url("file")).text)
+    assert hidden.search(editor.submit("file", 200, layout="workbook", preview="yes").text)
+
+    refused = editor.submit("file", 400, layout="workbook", pgp_keys=make_ad_platform_terms()["pgp_keys"])
+
+    assert "For PGP, choose another layout." in text_of(refused)
+    assert not hidden.search(refused.text)
 
 
 @pytest.mark.parametrize(

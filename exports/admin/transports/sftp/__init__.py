@@ -178,7 +178,7 @@ def _offer_host_key(request: HttpRequest, draft: Draft) -> None:
 
     No credential is sent to the server.
     """
-    invalid_terms = {name for name, _message in find_problems(draft.terms)}
+    invalid_terms = {problem.term for problem in find_problems(draft.terms)}
     if "host" in invalid_terms or "port" in invalid_terms:
         return
 
