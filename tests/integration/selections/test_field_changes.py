@@ -5,11 +5,12 @@ An edit must not undo a privacy request or change the meaning of a selection.
 
 import pytest
 
+from exports.choices import FieldRole
 from exports.contacts.fields import get_fields
 from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.contacts.store import save_contacts
-from exports.models import ContactImport, ContractDraft, ImportStatus, Selection
-from tests.support.console.pages import EXPORTS, sign_in_as, submit_form
+from exports.models import ContactField, ContactImport, ContractDraft, ImportStatus, Selection
+from tests.support.console.pages import EXPORTS, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete, import_text, read_values, run_imports
 from tests.support.factories import ContactFieldFactory, ContractDraftFactory, DestinationFactory
@@ -102,6 +103,42 @@ def test_role_moves_to_another_field_and_then_identifies_people(
     suppress(tenant, name="Eve Ott", street="1 High St", postal_code="12345")
 
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy", "other"]
+
+
+def preview_role(german_partner: GermanPartner, manager: RoleClient, key: str, role: str) -> str:
+    url = submit_form(manager, get_field_url(german_partner, key), role=role).url
+    run_imports()
+    return text_of(manager.get(url))
+
+
+@pytest.mark.soak_except("street", "address_line_2")
+@pytest.mark.parametrize("role", FieldRole)
+def test_preview_counts_who_loses_by_a_role_that_moves(
+    german_partner: GermanPartner, manager: RoleClient, role: FieldRole
+) -> None:
+    tenant = german_partner.tenant
+    ContactField.objects.filter(role=role).update(role="")
+    ContactField.objects.filter(id=ContactFieldFactory.create(tenant=tenant, key="full").id).update(role=role)
+    ContactFieldFactory.create(tenant=tenant, key="sparse")
+    values = [{"full": "a"}, {"full": "b", "sparse": ""}, {"full": "c", "sparse": "c"}, {"sparse": "d"}]
+    save_contacts(tenant.id, {f"new-{number}": each for number, each in enumerate(values)})
+
+    preview = preview_role(german_partner, manager, "sparse", role)
+
+    assert f"2 contacts would lose their {role.label.lower()}: “Full” has a value for them, and “Sparse”" in preview
+
+
+def test_preview_counts_who_loses_the_role_that_a_field_gives_up(
+    german_partner: GermanPartner, manager: RoleClient
+) -> None:
+    save_contacts(german_partner.tenant.id, {"eve": {"street": "1 High St"}})
+
+    for role in ("", "address_line_3"):
+        assert "1 contact would lose their street, because" in preview_role(german_partner, manager, "street", role)
+
+    ContactFieldFactory.create(tenant=german_partner.tenant, key="line_1")
+    save_contacts(german_partner.tenant.id, {"eve": {"line_1": "1 High St"}})
+    assert "would lose" not in preview_role(german_partner, manager, "line_1", "street")
 
 
 def test_suppression_applies_to_email_addresses_used_as_contact_ids(german_partner: GermanPartner) -> None:
