@@ -63,7 +63,7 @@ class SignupView(FormView):  # type: ignore[type-arg] # generic to the type chec
         try:
             return super().dispatch(request, *args, **kwargs)
         except team.InvalidLinkError:
-            return render(request, "account/invalid_link.html", status=404)
+            return render(request, "account/invalid_link.html", {"is_set_up": User.objects.exists()}, status=404)
 
     def form_invalid(self, form: AccountForm) -> HttpResponse:
         return self.render_to_response(self.get_context_data(form=form), status=400)

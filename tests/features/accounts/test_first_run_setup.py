@@ -115,7 +115,8 @@ def test_forged_and_expired_setup_links_are_rejected(web_client: RoleClient, mon
     link = setup_link()
     assert web_client.post(f"{link[:-1]}x/", FORM).status_code == 404
     monkeypatch.setattr(team, "SETUP_LINK_LIFETIME", timedelta(seconds=-1))
-    assert web_client.post(link, FORM).status_code == 404
+    expired = web_client.post(link, FORM)
+    assert (expired.status_code, "setup_link" in expired.text) == (404, True)
     assert not User.objects.exists()
 
 

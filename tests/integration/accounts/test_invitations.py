@@ -58,6 +58,15 @@ def test_emailed_invitation_creates_exactly_one_account(
     ]
 
 
+def test_used_invitation_advises_only_what_its_reader_can_do(administrator: User, tenant: Tenant) -> None:
+    link = invite(administrator, tenant).context["link"]
+    accept(link)
+
+    text = text_of(RoleClient().get(link))
+
+    assert text.endswith("If you have an account, sign in. Otherwise, ask a colleague to invite you again.")
+
+
 @pytest.mark.usefixtures("mail_server")
 def test_invitation_link_can_be_copied_when_mail_fails(administrator: User, tenant: Tenant, settings: Any) -> None:
     settings.MAILERS["default"]["OPTIONS"]["port"] = 1
