@@ -47,7 +47,7 @@ def test_privacy_search_page_shows_disclosures_and_offers_a_download(
 ) -> None:
     deliver(recipient, local_worker)
     page = text_of(officer.post(SEARCH, {"email": ADDRESS}))
-    assert recipient.destination.name in page
+    assert page.index("Record objection") < page.index("Who received the data") < page.index(recipient.destination.name)
     number = Contact.objects.get(external_id=ID).id
     ((partner, delivery, data),) = download_disclosures(officer, ID)
     assert (partner, delivery) == (recipient.destination.name, "Delivered")
