@@ -11,6 +11,7 @@ from django.utils import timezone
 
 from exports.actions.schedule_checks import find_minute_problem
 from exports.admin.selections import SelectionForm, name_value_input
+from exports.contacts.conditions import ANNIVERSARIES, read_stored, walk
 from exports.contracts.checks import list_time_zones
 from exports.models import Schedule
 from exports.models.schedules import due_times
@@ -88,14 +89,16 @@ class ScheduleForm(TimesForm, SelectionForm):
         label="If an earlier export is unfinished",
         choices=[(False, "Skip the run"), (True, "Wait, up to the maximum delay")],
         coerce=lambda value: value == "True",
-        help_text=(
-            "Birthdays and other anniversaries still get one export for each run, "
-            "unless their days overlap, or the partner's files are overwritten or have only changes. "
-            "An export can also block them if it is held because a condition left out unusually few people, "
-            "or because the partner has not collected the previous file."
-        ),
     )
     is_on = forms.BooleanField(label="Enabled", required=False, initial=True)
+
+    @property
+    def has_anniversaries(self) -> bool:
+        """Whether the contract, or a condition that the form shows, selects by anniversary."""
+        entries = read_stored(self.conditions.rows if self.is_bound else self._initial_rows)
+        if self.contract:
+            entries.extend(self.contract.filters)
+        return any(condition.operator in ANNIVERSARIES for condition in walk(entries))
 
     def read_cron_line(self) -> str:
         line = super().read_cron_line()

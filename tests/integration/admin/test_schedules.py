@@ -8,7 +8,15 @@ from django.utils import timezone
 
 from exports.actions.run_schedules import run
 from exports.models import Destination, ExportJob, Schedule, Tenant
-from tests.support.console.pages import EVERYONE, fields_of, get_choices, sign_in_as, submit_form, text_of
+from tests.support.console.pages import (
+    EVERYONE,
+    enter_condition,
+    fields_of,
+    get_choices,
+    sign_in_as,
+    submit_form,
+    text_of,
+)
 from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.roles import RoleClient, run_as
 
@@ -119,3 +127,17 @@ def test_editing_a_schedule_requires_a_tenant_administrator(
     assert operator.post(get_url(schedule), WEEKLY).status_code == 403
     assert "At 06:00 every day (UTC)" in text_of(operator.get(get_url(schedule)))
     assert Schedule.objects.get().cron_line == "0 6 * * *"
+
+
+def test_note_on_birthdays_needs_such_a_condition(ann: RoleClient, approved_destination: Destination) -> None:
+    note = "birthdays and other anniversaries"
+    new = f"{LIST}add/?destination={approved_destination.id}"
+    birthdays = enter_condition("birthday", "anniversary_this_month")
+    assert note not in text_of(ann.get(new)).lower()
+    assert note not in text_of(submit_form(ann, new, preview="yes", **enter_condition("city", "is", "Ulm")))
+    assert note in text_of(submit_form(ann, new, preview="yes", **birthdays))
+    assert note in text_of(ann.get(submit_form(ann, new, **WEEKLY | birthdays)["Location"]))
+
+    terms = {"filters": [{"field": "birthday", "operator": "anniversary_this_month"}]}
+    cards = DestinationFactory.create(tenant=approved_destination.tenant, approved=True, terms=terms)
+    assert note in text_of(ann.get(f"{LIST}add/?destination={cards.id}"))
