@@ -142,7 +142,7 @@ class TermsView(ExportAction):
         effects = [
             f"It goes to {new.name} instead of {old.name}.",
             "The new partner's contract decides who is sent and with which columns, so other people may be selected.",
-            f"{_describe_recipients(new)} {_describe_recipients(old)}",
+            *_compare_conditions(new, old),
         ]
         if self.history.selection:
             effects.append("The export's own selection still applies.")
@@ -215,14 +215,20 @@ class TermsView(ExportAction):
         return "That partner is no longer enabled."
 
 
-def _describe_recipients(partner: Destination) -> str:
-    contract = read_contract(partner.active_contract_id)
-    if contract is None:
-        return f"{partner.name} has no approved contract yet."
-    conditions = describe_who(contract, get_fields(partner.tenant_id))
-    if not conditions:
-        return f"The contract with {partner.name} allows all contacts."
-    return f"The contract with {partner.name} allows the contacts where {' and '.join(conditions)}."
+def _compare_conditions(new: Destination, old: Destination) -> list[str]:
+    fields = get_fields(new.tenant_id)
+    conditions = {}
+    for partner in (new, old):
+        contract = read_contract(partner.active_contract_id)
+        if contract is None and partner == new:
+            return [f"{new.name} has no approved contract yet."]
+        conditions[partner] = describe_who(contract, fields) if contract else []
+
+    sentences = []
+    for partner, other in ((new, old), (old, new)):
+        if own := [line for line in conditions[partner] if line not in conditions[other]]:
+            sentences.append(f"Only in the contract with {partner.name}: {'; '.join(own)}.")
+    return sentences or ["No condition differs."]
 
 
 def _find_partners(job: ExportJob) -> QuerySet[Destination]:

@@ -275,7 +275,7 @@ def test_changing_the_partner_checks_the_new_partner(operator: RoleClient, appro
     job = histories.queued(approved_destination)
     url = export_url(job.id, "terms")
     review = submit_form(operator, url, destination=other.id, reason="wrong partner")
-    assert f"selected. The contract with {other.name} allows the contacts where City is Ulm." in text_of(review)
+    assert f"selected. Only in the contract with {other.name}: City is Ulm." in text_of(review)
     edited = operator.post(url, fields_of(review) | {CHANGE: "yes"})
     assert get_choices(edited, "destination") == ["", str(other.id)]
     histories.queued(other)

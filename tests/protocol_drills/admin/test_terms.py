@@ -58,15 +58,27 @@ def test_partner_change_is_recorded_once_even_if_submitted_twice(
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
 
 
-def test_review_says_what_a_contract_allows_and_not_what_is_sent(
-    operator: RoleClient, approved_destination: Destination
+@pytest.mark.parametrize(
+    ("cities", "sentences"),
+    [
+        (["Ulm"], "No condition differs."),
+        ([], "Only in the contract with Old: City is Ulm."),
+        (["Bonn"], "Only in the contract with New: City is Bonn. Only in the contract with Old: City is Ulm."),
+    ],
+)
+def test_review_shows_only_the_conditions_that_differ(
+    operator: RoleClient, tenant: Tenant, cities: list[str], sentences: str
 ) -> None:
-    other = DestinationFactory.create(tenant=approved_destination.tenant, name="Agency", approved=True)
-    job = ExportFactory.create(destination=approved_destination)
+    def create_partner(name: str, cities: list[str]) -> Destination:
+        filters = [{"field": "city", "operator": "is", "values": [city]} for city in cities]
+        terms = {"filters": [{"field": "email", "operator": "not_empty"}, *filters]}
+        return DestinationFactory.create(tenant=tenant, name=name, approved=True, terms=terms)
 
-    review_page = submit_form(operator, get_url(job), destination=str(other.id), reason="the partner moved")
+    job = ExportFactory.create(destination=create_partner("Old", ["Ulm"]))
 
-    assert "The contract with Agency allows all contacts." in text_of(review_page)
+    review_page = submit_form(operator, get_url(job), destination=create_partner("New", cities).id, reason="It moved")
+
+    assert f"may be selected. {sentences} The new partner's" in text_of(review_page)
 
 
 def test_user_cannot_choose_a_disabled_or_inaccessible_partner(
