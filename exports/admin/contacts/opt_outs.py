@@ -107,9 +107,10 @@ class ForgetReportsView(FormPage[Feed]):
         return redirect(self.get_back_url())
 
     def read_state(self) -> object:
-        return [(line.field.id, line.total, len(line.alone)) for line in self._list_lines()]
+        return [(line.field.id, line.total, len(line.alone)) for line in self.lines]
 
-    def _list_lines(self) -> list[_Forgotten]:
+    @cached_property
+    def lines(self) -> list[_Forgotten]:
         lines = []
         others = list(find_reports(self.record.tenant_id).exclude(feed=self.record))
         for report in self.record.reports.select_related("field").order_by("field__position"):
@@ -119,12 +120,11 @@ class ForgetReportsView(FormPage[Feed]):
         return lines
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        lines = self._list_lines()
-        numbers = [number for line in lines for number in line.alone[:MAX_EXAMPLES]]
+        numbers = [number for line in self.lines for number in line.alone[:MAX_EXAMPLES]]
         examples = Contact.objects.none()
         if numbers and authorize_preview(self.request, self.record.tenant_id, f"Reports of {self.record}"):
             examples = Contact.objects.filter(id__in=numbers).order_by("external_id")[:MAX_EXAMPLES]
-        return super().get_context_data(lines=lines, examples=examples, **kwargs)
+        return super().get_context_data(lines=self.lines, examples=examples, **kwargs)
 
     def act(self, form: ReasonForm) -> None:
         feed = self.record

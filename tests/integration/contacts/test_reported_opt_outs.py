@@ -3,6 +3,8 @@
 import json
 
 import pytest
+from django.db import connections
+from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
@@ -211,7 +213,10 @@ def test_forgetting_changes_no_value_but_lets_an_unchanged_row_end_the_opt_out(s
     url = f"/admin/imports/feeds/{run_bureau(shop, 'yes').feed_id}/forget/"
     run_crm(shop, "no")
     officer = shop.sign_in_as("Privacy officers")
-    assert "No mail 1 1 For example: ann" in text_of(officer.get(url))
+    with CaptureQueriesContext(connections["api"]) as queries:
+        assert "No mail 1 1 For example: ann" in text_of(officer.get(url))
+    reads = [query["sql"] for query in queries if '"opt_out_reports"' in query["sql"]]
+    assert len(reads) == len(set(reads)) > 0
     assert shop.sign_in_as("Contact managers").post(url, {"reason": "Wrong"}).status_code == 403
 
     submit_form(officer, url, reason="The bureau sent the wrong file")
