@@ -11,7 +11,7 @@ from psycopg import sql
 from exports.choices import FieldRole, FieldType
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import ContentTerms
-from exports.contracts.file_format import Encoding
+from exports.contracts.file_format import Encoding, LineBreaks
 from exports.contracts.selection import SortKey
 from exports.files.columns import compose_format, replace_line_breaks, transliterate
 from exports.files.conditions import Fields, compose_value, get_field
@@ -28,6 +28,8 @@ _SORTED: Final = sql.SQL("""
 SELECT {names} FROM ({rows} ORDER BY {directions}last_key OFFSET 0) keyed ORDER BY {directions}last_key""")
 # Most values are ASCII, and translate() is slow.
 _TEXT: Final = sql.SQL('CASE WHEN octet_length({value}) = length({value}) THEN {sent} ELSE {plain} END COLLATE "C"')
+_SHARP_S: Final = sql.SQL("replace({}, 'ß', 'ss')")
+_IF_SEVERAL_LINES: Final = sql.SQL("CASE WHEN strpos({text}, chr(10)) > 0 THEN {joined} ELSE {text} END")
 # Zeros make numbers compare by value. Most addresses have one number among common characters, and trimming those as
 # bytes is several times as fast as the regular expressions.
 _PADDED: Final = sql.SQL(r"""
@@ -76,7 +78,8 @@ def _compose_key(key: SortKey, terms: ContentTerms, fields: Fields) -> sql.Compo
     if terms.encoding is Encoding.ASCII:
         plain = _keep_sent(sql.SQL('lower({} COLLATE "C")').format(transliterate(value, field, terms)), field, terms)
     else:
-        plain = _remove_accents(sent)
+        # Most German streets have no other letter beyond ASCII.
+        plain = _TEXT.format(value=_SHARP_S.format(value), sent=_SHARP_S.format(sent), plain=_remove_accents(sent))
     text = _TEXT.format(value=value, sent=sent, plain=plain)
     if field.role in {FieldRole.STREET, FieldRole.HOUSE_NUMBER}:
         return _PADDED.format(text=text, others=_AROUND_NUMBER)
@@ -87,7 +90,8 @@ def _keep_sent(text: sql.Composable, field: ContactField, terms: ContentTerms) -
     """Return as much of a text as is sent, with the file's line breaks. The order must not disclose the rest."""
     if field.type != FieldType.TEXT:
         return text
-    text = replace_line_breaks(text, terms)
+    if terms.line_breaks is not LineBreaks.KEEP:
+        text = _IF_SEVERAL_LINES.format(text=text, joined=replace_line_breaks(text, terms))
     columns = terms.list_sortable_columns(field.key)
     limits = [column.max_length or column.width or 0 for column in columns if not column.line]
     return sql.SQL("left({}, {})").format(text, max(limits)) if limits and all(limits) else text
