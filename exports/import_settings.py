@@ -94,6 +94,8 @@ class ImportSettings(BaseModel):
     """Each applies only if the file raises its question. A previewed or completed import has those that it needed."""
     omissions: dict[Question, int] = {}
     """Digests of the rows and sheets that `answers` left out. Others are a new question."""
+    skipped_cells: list[int] | None = None
+    """Digests of the cells on those sheets that could identify someone. None if only the sheets' names are known."""
 
     id_column: str | None = None
     columns: dict[str, str] = {}

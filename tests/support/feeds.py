@@ -1,13 +1,17 @@
 """Sends files of contacts through each entrance, and returns their imports."""
 
+import json
 from contextlib import suppress
 from importlib import import_module
 from urllib.parse import urlencode
 
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
+from django.db import connection
 from django.db.migrations.loader import MigrationLoader
+from xxhash import xxh3_64_intdigest
 
+from exports.contacts.matching.identifiers import get_hasher
 from exports.models import ContactImport, Feed, ImportStatus, OptOutReport
 from tests.support.console.pages import submit_form, text_of
 from tests.support.contacts import import_text, run_imports
@@ -82,6 +86,17 @@ def receive(shop: LetterShop) -> set[str] | None:
     run_queued_exports(shop.worker)
     contents = [content for name, content in shop.read_files().items() if name not in before]
     return set(contents[0].decode().split()[1:]) if contents else None
+
+
+def store_old_answer(question: str, answer: str, *omitted: str) -> None:
+    """Give the only import an answer as version 3.0 stored it, with a digest of what it left out, and upgrade."""
+    record = ContactImport.objects.get()
+    seed = get_hasher(record.tenant_id).hash_id("omissions") % 2**64
+    digest = sum(xxh3_64_intdigest(text.encode(), seed) for text in omitted) % 2**63
+    stored = {"schema_version": 5, "answers": {question: answer}, "omissions": {question: digest}}
+    with connection.cursor() as cursor:
+        cursor.execute("UPDATE contact_imports SET settings = settings || %s::jsonb", [json.dumps(stored)])
+    rebuild_feeds()
 
 
 def rebuild_feeds() -> None:

@@ -34,7 +34,7 @@ PINNED_DIGESTS: Final = {
     ("import", 3): "5d8b980ef24d99ef",
     ("import", 4): "a1a8ec6e6de92c1c",
     ("import", 5): "75d4ebae3e0b8de4",
-    ("import", 6): "b734f6b41d1156f4",
+    ("import", 6): "ef931567df3f0564",
 }
 
 CONTRACT_TYPES: Final = [Contract, *(get_terms_class(kind) for kind in TransportKind)]

@@ -90,13 +90,15 @@ def recall_answers(record: ContactImport, file: IO[bytes], on_wait: Callable[[],
     if not answered or (record.sync_id and record.needs_review):  # A changed sync may have another kind of file.
         return Memory(seed=seed)
     if record.sync_id:
-        return Memory(answered[0].settings.answers, answered[0].settings.omissions, seed)
+        known = answered[0].settings
+        return Memory(known.answers, known.omissions, known.skipped_cells, seed)
 
     # Which letters a header has depends on the encoding.
     for encoding in dict.fromkeys(map(_get_encoding, answered)):
         match = match_feed(record, _read_header(record, file, encoding, on_wait))
         if not match.is_new and _get_encoding(match.feed) == encoding:
-            return Memory(list_answers(match), match.feed.settings.omissions, seed)
+            known = match.feed.settings
+            return Memory(list_answers(match), known.omissions, known.skipped_cells, seed)
     return Memory(seed=seed)
 
 

@@ -43,11 +43,13 @@ def _learn(match: FeedMatch, table: Table, report: Report, columns: dict[str, st
     formats = used.model_dump(include={"id_column", "column_order", *REMEMBERED_SETTINGS})
     if used.is_json_lines:  # Its numbers say nothing about the format of the feed's other files.
         formats["decimal_separator"] = feed.settings.decimal_separator
+    skipped_cells = table.answers.skipped_cells
     feed.settings = ImportSettings(
         is_json_lines=used.is_json_lines,
         columns=columns,
         answers=list_answers(match) | table.answers.used,
         omissions=feed.settings.omissions | table.answers.omissions,
+        skipped_cells=feed.settings.skipped_cells if skipped_cells is None else skipped_cells,
         only=feed.settings.only if used.only is None else used.only,
         skipped_values=used.skipped_values or feed.settings.skipped_values,
         **formats,

@@ -107,14 +107,14 @@ def _read_sample(file: IO[bytes]) -> bytes:
 
 
 def _ask_unless_western(sample: bytes) -> None:
-    guess = chardet.detect(sample, include_encodings=DETECTABLE, compat_names=False)
-    likeliest = find_encoding(guess["encoding"] or "") or WESTERN
-    if sample.decode(likeliest, "replace") == sample.decode(WESTERN, "replace"):
+    guess = chardet.detect(sample, include_encodings=DETECTABLE, compat_names=False)["encoding"] or WESTERN
+    if sample.decode(guess, "replace") == sample.decode(WESTERN, "replace"):
         return
     summary = "The file does not say which encoding it has, and its letters depend on that."
-    note = f"It may be {WESTERN} ({ENCODINGS[WESTERN]}), {likeliest} ({ENCODINGS[likeliest]}), or a rarer one."
-    example = _choose_example(sample, likeliest)
-    raise QuestionError(make_question(Question.ENCODING, summary, note, choices=(WESTERN, likeliest)), example=example)
+    choices = list(filter(None, (WESTERN, find_encoding(guess))))  # chardet may name a superset that we do not list.
+    likely = ", ".join(f"{name} ({ENCODINGS[name]})" for name in choices)
+    question = make_question(Question.ENCODING, summary, f"It may be {likely}, or a rarer one.", choices=choices)
+    raise QuestionError(question, example=_choose_example(sample, guess))
 
 
 def _choose_example(sample: bytes, encoding: str) -> bytes:

@@ -17,9 +17,9 @@ DETECTABLE: Final = {
     "koi8-r": "Russian",
     "cp874": "Thai",
     "cp932": "Japanese, Windows",
-    "euc-jp": "Japanese",
+    "euc-jis-2004": "Japanese, EUC-JP and its additions",
     "gb18030": "Simplified Chinese",
-    "big5": "Traditional Chinese",
+    "big5-hkscs": "Traditional Chinese, Big5 and its additions",
     "cp949": "Korean, Windows",
 }
 """The candidates for a guess. A few names are little evidence, so each rare candidate adds wrong guesses.
@@ -43,6 +43,8 @@ ENCODINGS: Final = {
     "iso-8859-16": "Romanian",
     "windows-1258": "Vietnamese",
     "koi8-u": "Ukrainian",
+    "big5": "Traditional Chinese",
+    "euc-jp": "Japanese",
     "shift_jis": "Japanese",
     "euc-kr": "Korean",
     "ascii": "English",

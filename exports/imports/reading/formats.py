@@ -17,12 +17,8 @@ from exports.import_settings import ImportSettings
 from exports.imports.reading.archives import GZIP_SIGNATURE, ZIP_SIGNATURES
 from exports.imports.reading.delimited import CsvReader
 from exports.imports.reading.questions import Answers
-from exports.imports.reading.readers import (
-    JsonLinesReader,
-    Reader,
-    WorkbookReader,
-    run_parser,
-)
+from exports.imports.reading.readers import JsonLinesReader, Reader, run_parser
+from exports.imports.reading.workbook_reader import WorkbookReader
 
 _SIGNATURE_BYTES: Final = 512
 _ENCRYPTED: Final = "This file is encrypted with {}, which imports cannot read. Decrypt it first."

@@ -10,7 +10,8 @@ from pyroaring import BitMap
 from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_LINE_LENGTH
 from exports.imports.reading.aliases import PERSONAL_HEADERS, simplify
-from exports.imports.reading.readers import SEPARATOR, Batch, Reader, WorkbookReader
+from exports.imports.reading.readers import SEPARATOR, Batch, Reader
+from exports.imports.reading.workbook_reader import WorkbookReader
 
 _SHORT: Final = "Rows with fewer cells than the header, whose missing cells were read as empty"
 _TRAILING: Final = "Rows that end with a surplus delimiter, which was ignored"

@@ -4,6 +4,7 @@ A reader that needs an answer and has none raises `QuestionError`. The import th
 is in its settings. A confirmation is no answer, because it does not say which reading is meant.
 """
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -81,11 +82,13 @@ class Memory:
 
     Attributes:
         omissions: What those answers left out, as in `ImportSettings`.
-        seed: A secret for the digests of omissions, which could otherwise be traced to a person.
+        skipped_cells: Likewise.
+        seed: A secret for these digests, which could otherwise be traced to a person.
     """
 
     answers: Mapping[Question, str] = field(default_factory=dict)
     omissions: Mapping[Question, int] = field(default_factory=dict)
+    skipped_cells: list[int] | None = None
     seed: int = 0
 
 
@@ -97,6 +100,7 @@ class Answers:
         given: Those for this file.
         needs_every_row: Whether a person whose row is left out of the import would be exported.
         used: Those that this file has needed so far. The import stores them, and `omissions`.
+        skipped_cells: For the feed to remember, if this file is the first to skip them.
     """
 
     given: Mapping[Question, str] = field(default_factory=dict)
@@ -104,6 +108,8 @@ class Answers:
     needs_every_row: bool = False
     used: dict[Question, str] = field(default_factory=dict)
     omissions: dict[Question, int] = field(default_factory=dict)
+    skipped_cells: list[int] | None = None
+    _excused: Counter[Question] = field(default_factory=Counter, init=False)
 
     def use(self, question: Question) -> str | None:
         """Return the answer to a question that the file raises, if there is one."""
@@ -112,14 +118,21 @@ class Answers:
             self.used[question] = answer
         return answer
 
+    def digest(self, text: str) -> int:
+        return xxh3_64_intdigest(text.encode(errors="replace"), self.memory.seed) % _DIGESTS
+
     def omit(self, question: Question, text: str) -> None:
         """Note a row or the name of a sheet that is left out unless a question is answered otherwise."""
-        digest = xxh3_64_intdigest(text.encode(errors="replace"), self.memory.seed)
-        self.omissions[question] = (self.omissions.get(question, 0) + digest) % _DIGESTS
+        self.omissions[question] = (self.omissions.get(question, 0) + self.digest(text)) % _DIGESTS
+
+    def excuse(self, question: Question, text: str) -> None:
+        """Note what needs no answer, but may be among the omissions of one that version 3.0 stored."""
+        self._excused[question] += self.digest(text)
 
     def allows_omissions(self, question: Question) -> bool:
         """Return whether an answer covers all that was omitted. Whoever gave an earlier one saw only that file."""
-        is_same = self.omissions.get(question) == self.memory.omissions.get(question)
+        omitted = self.omissions[question]
+        is_same = self.memory.omissions.get(question) in {omitted, (omitted + self._excused[question]) % _DIGESTS}
         return bool(self.use(question)) and (question in self.given or is_same)
 
 

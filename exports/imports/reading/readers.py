@@ -1,11 +1,14 @@
-"""The base of the readers that stream rows as text, and those for XLSX and JSON Lines. No error quotes a value."""
+"""The base of the readers that stream rows as text, and the one for JSON Lines. No error quotes a value."""
 
 import io
 import json
-from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing
 from itertools import chain
 from typing import IO, Any, Final, NamedTuple
+
+from pyroaring import BitMap
 
 from exports.contacts.fields import ContactDataError
 from exports.contacts.values import (
@@ -16,8 +19,9 @@ from exports.contacts.values import (
     to_text,
 )
 from exports.files.temporary import open_temporary
-from exports.import_settings import ImportSettings, Question
-from exports.imports.reading.questions import READ, Answers, QuestionError, make_question
+from exports.import_settings import ImportSettings
+from exports.imports.reading.clues import Identity
+from exports.imports.reading.questions import Answers
 from exports.support.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
@@ -88,6 +92,8 @@ class Reader:
         layout: Words for the user on the file's format, such as its encoding and delimiter.
         notes: Remarks for the user about the whole file.
         hidden_lines: The rows that were left out because the file's author cannot see them.
+        zero_results: The lines on which a formula has the saved result 0, by the index of its column.
+        identity: Decides which of the cells that are left out matter. The table sets it once its columns are mapped.
         ends_mid_line: Whether the file's last line has no line break.
     """
 
@@ -97,6 +103,8 @@ class Reader:
         self.layout: list[str] = []
         self.notes: list[str] = []
         self.hidden_lines: list[int] = []
+        self.zero_results: defaultdict[int, BitMap] = defaultdict(BitMap)
+        self.identity = Identity()
         self.ends_mid_line = False
         self._file = file
         self._settings = settings
@@ -183,57 +191,3 @@ class JsonLinesReader(Reader):
             except ValueError, RecursionError:
                 record = None
             yield number, record if isinstance(record, dict) else {}
-
-
-class WorkbookReader(Reader):
-    """Reads the visible rows of one sheet of an XLSX workbook. A formula is read as its saved result."""
-
-    _percent = 0
-    _other_sheets = ""
-
-    def read(self) -> Generator[Batch]:
-        failure = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
-        messages = run_parser(
-            "exports.imports.reading.workbooks.read_sheet", self._file, failure, self._on_wait, self._settings.sheet
-        )
-        with closing(messages):
-            yield from batched(self._read_rows(messages))
-
-    def ask(self) -> None:
-        if self._other_sheets and not self._answers.allows_omissions(Question.OTHER_SHEETS):
-            summary = f"Only the first visible sheet is read, but the workbook also has {self._other_sheets}."
-            note = "People who are only on those would still be exported. To import them, copy all rows to one sheet."
-            raise QuestionError(make_question(Question.OTHER_SHEETS, summary, note))
-        if self.hidden_lines and not self._answers.allows_omissions(Question.HIDDEN_ROWS):
-            summary = f"Hidden or filtered rows: {len(self.hidden_lines):,}, first on line {self.hidden_lines[0]:,}."
-            effect = "their opt-outs are not read, and a full import deletes them"
-            if self._answers.needs_every_row:
-                effect = "they can still be exported"
-            note = f"Do the people in them belong to this import? If not, {effect}."
-            raise QuestionError(make_question(Question.HIDDEN_ROWS, summary, note))
-
-    def get_percent(self) -> int:
-        return self._percent
-
-    def _read_rows(self, messages: Iterable[Sequence[Any]]) -> Iterator[Row]:
-        for message in messages:
-            match message:
-                case ["hidden", line, cells, _] if self._answers.use(Question.HIDDEN_ROWS) != READ:
-                    self.hidden_lines.append(line)
-                    self._answers.omit(Question.HIDDEN_ROWS, repr(cells))
-                case ["row" | "hidden", line, cells, percent]:
-                    self._percent = percent
-                    yield line, list(map(_format_cell, cells))
-                # Whoever names a sheet means to leave the others. Contacts on those are never imported, nor sent.
-                case ["other_sheets", description, names] if self._answers.needs_every_row and not self._settings.sheet:
-                    self._other_sheets = description
-                    for name in names:
-                        self._answers.omit(Question.OTHER_SHEETS, name)
-                case ["note", text]:
-                    self.notes.append(text)
-
-
-def _format_cell(cell: object) -> str:
-    if isinstance(cell, str):
-        return cell
-    return to_text(cell).replace(".", DECIMAL_POINT)

@@ -5,6 +5,7 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from exports.import_settings import Question
+from exports.imports.reading.clues import is_date
 from exports.imports.reading.questions import ROWS, Answers, QuestionError, make_question
 
 _MAX_NAMED_SPANS: Final = 5
@@ -37,10 +38,15 @@ class StrayQuotes:
         """Return whether to `split()` the first of the `lines` that CSV reads as one record with `cells`."""
         if not self._hides_cells(lines, cells):
             return False
+        # The cells around a note may change every night. Within one line, they are the ones that shift.
+        omitted = repr(_list_notes(cells) or cells)
+        # A line with nothing but a date is nobody's row.
+        if not self._hides_cells([lines[0], *(line for line in lines[1:] if not is_date(line))], cells):
+            self._answers.excuse(Question.QUOTED_ROWS, omitted)
+            return False
         if self._answers.use(Question.QUOTED_ROWS) == ROWS:
             return True
-        # The cells around a note may change every night. Within one line, they are the ones that shift.
-        self._answers.omit(Question.QUOTED_ROWS, repr(_list_notes(cells) or cells))
+        self._answers.omit(Question.QUOTED_ROWS, omitted)
         if len(self._spans) <= _MAX_NAMED_SPANS:
             last_line = first_line + len(lines) - 1
             self._spans.append(f"lines {first_line:,} to {last_line:,}" if len(lines) > 1 else f"line {first_line:,}")

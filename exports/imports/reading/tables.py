@@ -17,33 +17,22 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.normalization import normalize_boolean, normalize_email
 from exports.contacts.phones import PhoneLength, has_phone_length
 from exports.contacts.spreadsheets import unwrap
-from exports.contacts.values import MAX_HEADER_LENGTH
+from exports.contacts.values import MAX_HEADER_LENGTH, NO_RESULT
 from exports.import_settings import DELIMITERS, FALSE_MARKERS, NULL_MARKERS, ImportSettings
 from exports.imports.reading.aliases import KNOWN_HEADERS, count_known_headers, simplify
+from exports.imports.reading.clues import SUMMARY_START, Identity
 from exports.imports.reading.formats import open_reader
 from exports.imports.reading.garbled_text import is_garbled
 from exports.imports.reading.irregular_rows import RowLog, RowRepair
 from exports.imports.reading.questions import Answers, Memory
-from exports.imports.reading.readers import (
-    DECIMAL_POINT,
-    MAX_SAMPLE_ROWS,
-    SEPARATOR,
-    Batch,
-    Reader,
-    Row,
-    WorkbookReader,
-)
+from exports.imports.reading.readers import DECIMAL_POINT, MAX_SAMPLE_ROWS, SEPARATOR, Batch, Reader, Row
+from exports.imports.reading.workbook_reader import ZERO_RESULT, WorkbookReader
 
 MAX_FOOTER_ROWS: Final = 20
 MAX_FOOTER_CELLS: Final = 3
 MAX_GARBLED_ROWS: Final = 1_000
 """How many garbled rows are named. Checking one takes longer than importing it."""
 
-_FOOTER_START: Final = re.compile(
-    r"\W*(\d+ )?((grand )?totals?|sum|count|rows|row affected|records|contacts|generated|exported|report|copyright"
-    r"|confidential|summe|gesamt|anzahl|erstellt)([ :)]|$)",
-    re.IGNORECASE,
-)
 _UNDERLINE: Final = re.compile(r"-+")
 _DIGITS: Final = re.compile(r"\d+")
 _PHONE_NUMBER: Final = re.compile(rf"\+?[ ()/.-]*(\d[ ()/.-]*){{{PhoneLength.IDENTIFYING},}}")
@@ -63,6 +52,8 @@ class Table:
         notes: Remarks for the user about the whole table. The list is complete after `read()`.
         answers: Those that were used are known after `read()`.
         short_rows: The lines of the rows that `read()` has filled up with empty cells, by how many cells they had.
+        zero_results: As in `Reader`. It is complete for the rows that `read()` has yielded.
+        identity: For a table without an ID column, set this before `read()`.
         has_typed_numbers: Whether the source tells numbers from text, so that they have no locale's format.
     """
 
@@ -75,6 +66,8 @@ class Table:
     answers: Answers = field(default_factory=Answers)
     has_typed_numbers: bool = False
     short_rows: Mapping[int, BitMap] = field(default_factory=dict, init=False)
+    zero_results: Mapping[int, BitMap] = field(default_factory=dict, init=False)
+    identity: Identity = field(default=Identity(), init=False)
     _is_marker_settled: bool = field(default=False, init=False)
     _garbled_rows: int = field(default=0, init=False)
 
@@ -147,11 +140,16 @@ class _Sheet(Table):
             tag_separator=settings.tag_separator or ";",
         )
         self.short_rows = repair.short_rows
+        self.zero_results = self.reader.zero_results
+        self.reader.identity = self.identity if id_index is None else Identity([id_index])
         point = settings.decimal_separator or "."
-        for batch in repair.apply(self._drop_footer(id_index or 0, log)):
-            if isinstance(self.reader, WorkbookReader):
+        if isinstance(self.reader, WorkbookReader):
+            batches = self.reader.drop_unused(self.batches, log.skip)
+            for batch in repair.apply(self._drop_footer(batches, id_index or 0, log)):
                 batch.records[:] = [record.replace(DECIMAL_POINT, point) for record in batch.records]
-            yield batch
+                yield batch if id_index is None else _reject_zero_ids(batch, self.zero_results[id_index], log)
+        else:
+            yield from repair.apply(self._drop_footer(self.batches, id_index or 0, log))
 
         self.reader.ask()
         self.notes += repair.list_notes()
@@ -160,10 +158,10 @@ class _Sheet(Table):
         if count := len(self.reader.hidden_lines):
             self.notes.append(f"Hidden or filtered rows were not imported: {count:,}. To import them, unhide them.")
 
-    def _drop_footer(self, id_index: int, log: RowLog) -> Iterator[Batch]:
+    def _drop_footer(self, batches: Iterable[Batch], id_index: int, log: RowLog) -> Iterator[Batch]:
         """Yield the rows above the footer. The last rows are kept back until the end of the file is known."""
         last = Batch([], [])
-        for batch in self.batches:
+        for batch in batches:
             last.extend(batch)
             body, last = last.split(-MAX_FOOTER_ROWS)
             yield body
@@ -193,7 +191,7 @@ class _Sheet(Table):
                 break
             is_adjacent = start == index + 1
             if self._is_footer(cells, id_index):
-                is_keyword = bool(filled and _FOOTER_START.match(filled[0]))
+                is_keyword = bool(filled and SUMMARY_START.match(filled[0]))
                 if is_keyword:
                     has_keyword = True
                 is_included = is_adjacent or is_keyword
@@ -221,7 +219,7 @@ class _Sheet(Table):
             return False
         is_alone = len(filled) == 1 and len(self.header) > 1
         is_remark = is_alone and (_SENTENCE.search(filled[0]) or self._is_title(cells, id_index))
-        return bool(is_remark or _FOOTER_START.match(filled[0]))
+        return bool(is_remark or SUMMARY_START.match(filled[0]))
 
     def _is_title(self, cells: list[str], id_index: int) -> bool:
         """Return whether a row's ID has words, like the name of a report, although the file's IDs have none."""
@@ -235,6 +233,17 @@ class _Sheet(Table):
         if " " in text:
             return not any(" " in known_id for known_id in ids)
         return all(map(str.isdecimal, ids))  # A single word stands out only among numbers.
+
+
+def _reject_zero_ids(batch: Batch, lines: BitMap, log: RowLog) -> Batch:
+    kept = Batch([], [])
+    for line, record in zip(*batch, strict=True):
+        if line in lines:
+            log.reject(line, ZERO_RESULT, [NO_RESULT])
+        else:
+            kept.lines.append(line)
+            kept.records.append(record)
+    return kept
 
 
 def _clear(marker: str, record: str, kept: Collection[int]) -> str:
@@ -252,7 +261,7 @@ def _may_identify(filled: Sequence[str]) -> bool:
         if "@" in cell:
             return True
         # The digits in a cell such as "Generated on 2027-01-31" are no phone number.
-        if has_phone_length(cell, PhoneLength.IDENTIFYING) and not _FOOTER_START.match(cell):
+        if has_phone_length(cell, PhoneLength.IDENTIFYING) and not SUMMARY_START.match(cell):
             return True
     return len(filled) >= MAX_FOOTER_CELLS
 

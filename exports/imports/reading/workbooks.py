@@ -9,7 +9,7 @@ import posixpath
 import re
 import zipfile
 from collections.abc import Iterator
-from typing import IO, Final
+from typing import IO, Final, NamedTuple
 from xml.etree.ElementTree import Element, iterparse, parse
 
 from openpyxl.styles.numbers import BUILTIN_FORMATS
@@ -37,20 +37,53 @@ _TRUE: Final = ("1", "true")
 _ESCAPES: Final = re.compile(r"(?:_x[0-9A-Fa-f]{4}_)+")
 _EAST_ASIAN_DATES: Final = dict.fromkeys([*range(27, 37), *range(50, 59)], "yyyy-mm-dd")
 
-Message = tuple[str, str] | tuple[str, str, list[str]] | tuple[str, int, list[str | float], int]
-"""`("row" or "hidden", row number, cells, percent read)`, `("note", text)` or `("other_sheets", text, names)`."""
+
+class SheetRow(NamedTuple):
+    """A row that is not empty, without its trailing empty cells.
+
+    Attributes:
+        formulas: The indexes of the cells that have a formula.
+        zeros: Those of them whose saved result is 0, however it is displayed.
+        percent: How much of the sheet has been read.
+    """
+
+    line: int
+    cells: list[str | float]
+    formulas: list[int]
+    zeros: list[int]
+    is_hidden: bool
+    percent: int
+
+
+Message = tuple[str, SheetRow | str | int] | tuple[str, str, dict[str, bool]]
+"""`("row", row)`, `("note", text)`, `("other_sheets", text, whether each is visible)`, `("sheet", name)` or
+`("damaged", checksum)`."""
 
 
 def read_sheet(file: IO[bytes], sheet: str | None) -> Iterator[Message]:
-    """Read the non-empty rows of the named sheet, or of the first visible sheet, without their trailing empty cells."""
+    """Read the named sheet, or the first visible one."""
     limit_cpu(MAX_CPU_SECONDS)
     workbook = _Workbook(zipfile.ZipFile(file), file.seek(0, io.SEEK_END))
     name = workbook.choose_sheet(sheet)
     if others := [other for other in workbook.sheets if other != name and not workbook.is_empty(other)]:
         yield "note", f"The sheet {_quote([name])} was read. Not read: {_quote(others)}."
-        yield "other_sheets", _quote(others), others
+        yield "other_sheets", _quote(others), {other: other in workbook.visible for other in others}
     limit_cpu(MAX_CPU_SECONDS)
     yield from workbook.read_rows(name)
+
+
+def read_other_sheets(file: IO[bytes]) -> Iterator[Message]:
+    """Read all sheets but the first visible one, each after a message with its name."""
+    limit_cpu(MAX_CPU_SECONDS)
+    workbook = _Workbook(zipfile.ZipFile(file), file.seek(0, io.SEEK_END))
+    first = workbook.choose_sheet(None)
+    for name in workbook.sheets:
+        if name != first:
+            yield "sheet", name
+            try:
+                yield from workbook.read_rows(name)
+            except Exception:  # noqa: BLE001 - a damaged sheet must not fail the import of another
+                yield "damaged", workbook.get_checksum(name)
 
 
 class _Workbook:
@@ -65,13 +98,13 @@ class _Workbook:
         root = self._load(path)
         worksheets = self._find_parts(path, "worksheet")
         self.sheets: dict[str, str] = {}
-        self._visible: list[str] = []
+        self.visible: list[str] = []
         for sheet in root.iterfind("{*}sheets/{*}sheet"):
             relationship = next(value for key, value in sheet.items() if key.endswith("}id"))
             if relationship in worksheets:  # otherwise, it is a chart
                 self.sheets[sheet.attrib["name"]] = worksheets[relationship]
                 if sheet.get("state", "visible") == "visible":
-                    self._visible.append(sheet.attrib["name"])
+                    self.visible.append(sheet.attrib["name"])
 
         self._epoch = MAC_EPOCH if _has_flag(root.find("{*}workbookPr"), "date1904") else WINDOWS_EPOCH
         self._is_uncalculated = _has_flag(root.find("{*}calcPr"), "fullCalcOnLoad")
@@ -85,9 +118,9 @@ class _Workbook:
     def choose_sheet(self, wanted: str | None) -> str:
         advice = f"Choose one of: {_quote(list(self.sheets))}."
         if not wanted:
-            if not self._visible:
+            if not self.visible:
                 raise ExportError(f"The workbook has no visible sheet. {advice}")
-            return self._visible[0]
+            return self.visible[0]
 
         for name in self.sheets:
             if name.casefold() == wanted.casefold():
@@ -107,6 +140,10 @@ class _Workbook:
             return False
         return True
 
+    def get_checksum(self, sheet: str) -> int:
+        member = self._members.get(self.sheets[sheet])
+        return member.CRC if member else 0
+
     def read_rows(self, sheet: str) -> Iterator[Message]:
         member = self._members[self.sheets[sheet]]
         line = count = 0
@@ -118,7 +155,7 @@ class _Workbook:
                     if cells := self._read_row(element, line):
                         is_hidden = _has_flag(element, "hidden") or element.get("ht") == "0"
                         percent = 100 * file.tell() // member.file_size
-                        yield "hidden" if is_hidden else "row", line, cells, percent
+                        yield "row", SheetRow(line, cells, *_find_formulas(element), is_hidden, percent)
                         count += 1
                         if count % ROWS_PER_CPU_LIMIT == 0:
                             limit_cpu(MAX_CPU_SECONDS)
@@ -132,11 +169,7 @@ class _Workbook:
         if line > MAX_ROWS:
             raise ExportError(_TOO_LARGE)
         cells: list[str | float] = []
-        column = 0
-        for cell in row:
-            # Empty cells are left out, so a cell usually has a reference such as "C7".
-            letters = cell.get("r", "").rstrip("0123456789")
-            column = column_index_from_string(letters) if letters else column + 1
+        for column, cell in _number_cells(row):
             if (value := self._read_cell(cell)) != "":
                 if column > MAX_COLUMNS:
                     raise ExportError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")
@@ -205,6 +238,25 @@ class _Workbook:
                 if element.tag.endswith("}si"):
                     yield _read_text(element)
                     element.clear()
+
+
+def _number_cells(row: Element) -> Iterator[tuple[int, Element]]:
+    """Yield each cell with its column, counted from 1."""
+    column = 0
+    for cell in row:
+        # Empty cells are left out, so a cell usually has a reference such as "C7".
+        letters = cell.get("r", "").rstrip("0123456789")
+        column = column_index_from_string(letters) if letters else column + 1
+        yield column, cell
+
+
+def _find_formulas(row: Element) -> tuple[list[int], list[int]]:
+    """Return a row's `formulas` and `zeros`."""
+    namespace = row.tag.removesuffix("row")
+    if next(row.iter(f"{namespace}f"), None) is None:  # This is much faster than looking at each cell.
+        return [], []
+    formulas = {column - 1: cell for column, cell in _number_cells(row) if cell.find(f"{namespace}f") is not None}
+    return list(formulas), [index for index, cell in formulas.items() if cell.findtext(f"{namespace}v") == "0"]
 
 
 def _read_formats(styles: Element) -> dict[str | None, str]:

@@ -9,6 +9,7 @@ from typing import IO, Any, Final, NamedTuple
 from uuid import UUID
 
 import phonenumbers
+from pyroaring import BitMap
 
 from exports.choices import DateOrder, FieldType
 from exports.contacts.fields import ContactDataError, get_fields
@@ -22,12 +23,13 @@ from exports.contacts.phones import (
     list_national_numbers,
 )
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
-from exports.contacts.values import describe_unreadable, is_readable
+from exports.contacts.values import NO_RESULT, describe_unreadable, is_readable
 from exports.import_settings import FALSE_MARKERS
 from exports.imports.checking.lost_rows import check_lost_rows
 from exports.imports.feeds.filters import choose_filter
 from exports.imports.feeds.matching import FeedMatch
 from exports.imports.reading.aliases import MAIN_HEADERS, count_known_headers, simplify
+from exports.imports.reading.clues import Clue, Identity, find_clue
 from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.phone_columns import (
     AREA_CODE,
@@ -38,6 +40,7 @@ from exports.imports.reading.phone_columns import (
 )
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table, is_unnamed
+from exports.imports.reading.workbook_reader import ZERO_RESULT
 from exports.imports.reporting.report import Report
 from exports.imports.reporting.row_fingerprints import mask_times
 from exports.imports.targets.chosen_rows import ChosenRows, find_filter_column
@@ -74,6 +77,7 @@ _CELL_SEPARATOR: Final = "; "
 ROW_PARTS: Final = Subject._fields[: Subject._fields.index("country") + 1]
 """The parts of a `Subject` that a file can have columns for."""
 IDENTIFYING_PARTS: Final = frozenset({"external_id", "email", "phone", "street"})
+_POSTAL_PARTS: Final = frozenset({"name", "given_name", "family_name", "street", "house_number", "postal_code"})
 _REPEATABLE: Final = ("email", "phone")
 
 
@@ -182,6 +186,9 @@ class IdentifierImporter(Importer):
             indexes_by_part[settings.columns.get(name, "")].append(index)
         phones = [name for name, part in settings.columns.items() if part == "phone"]
         split_phones = find_split_phones(table, phones, settings.columns)
+        is_list = self.record.target == ImportTarget.LIST
+        keys = {index: part for part in IDENTIFYING_PARTS | _POSTAL_PARTS for index in indexes_by_part[part]}
+        table.identity = Identity(keys, _list_clues(table, keys, is_list=is_list))
 
         for read in self._read_chosen(table, report):
             table.inspect(read.lines, read.records, report)
@@ -195,7 +202,9 @@ class IdentifierImporter(Importer):
             batch = list(zip(read.lines, subjects, strict=True))
             if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
-            batch = _keep_literal(batch, report, is_list=self.record.target == ImportTarget.LIST)
+            if zeros := [(part, lines) for index, part in keys.items() if (lines := table.zero_results.get(index))]:
+                batch = _keep_calculated(batch, zeros, report, is_list=is_list)
+            batch = _keep_literal(batch, report, is_list=is_list)
             if len(indexes_by_part["phone"]) > 1:
                 self._check_each_phone(batch, report)
             if phones and "" in country_codes:
@@ -496,6 +505,40 @@ def _join_cells(rows: Sequence[list[str]], indexes: Sequence[int]) -> list[str]:
 def _read_column(rows: Sequence[list[str]], index: int) -> list[str]:
     texts = [cells[index].replace(ABSENT, "").strip() for cells in rows]
     return ["" if text in FALSE_MARKERS else text for text in texts]  # No part of a person's details is yes or no.
+
+
+def _list_clues(table: Table, parts: Mapping[int, str], *, is_list: bool) -> set[Clue]:
+    """Return the looks of the cells that could identify someone for a file that has `parts`, by their columns."""
+    clues = {Clue.EMAIL_OR_PHONE}
+    if not is_list or "street" in parts.values():  # Someone can object by other details than the file has.
+        clues |= {Clue.CODE, Clue.NAME_OR_STREET}
+    for index, part in parts.items():
+        if part == "external_id":
+            clues |= {Clue.CODE, Clue.NUMBER, *filter(None, (find_clue(row[index]) for row in table.sample))}
+    return clues
+
+
+def _keep_calculated(
+    batch: list[tuple[int, Subject]], zeros: Sequence[tuple[str, BitMap]], report: Report, *, is_list: bool
+) -> list[tuple[int, Subject]]:
+    """Reject the rows that depend on a formula with the result 0, which a program saves if it does not calculate.
+
+    `zeros` has the part and the lines of each such column. The rest of an objection's row can still find its person.
+    """
+    kept = []
+    for line, row in batch:
+        parts = {part for part, lines in zeros if line in lines}
+        if not parts or (not is_list and _identifies_without(row, parts)):
+            kept.append((line, row))
+        else:
+            report.reject(line, ZERO_RESULT, [NO_RESULT])
+    return kept
+
+
+def _identifies_without(row: Subject, parts: Collection[str]) -> bool:
+    has_id = row.external_id and "external_id" not in parts
+    has_address = row.street and row.postal_code and _POSTAL_PARTS.isdisjoint(parts)
+    return bool(has_id or has_address or find_emails(row.email) or list_phones(row))
 
 
 def _keep_literal(batch: list[tuple[int, Subject]], report: Report, *, is_list: bool) -> list[tuple[int, Subject]]:

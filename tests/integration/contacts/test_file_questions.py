@@ -10,6 +10,7 @@ from typing import Any
 from urllib.parse import quote
 
 import pytest
+from chardet.registry import lookup_encoding
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
 from django.db import connection
@@ -19,6 +20,7 @@ from openpyxl import Workbook
 from config.dev.partner import PartnerAccount
 from exports import migrations
 from exports.contacts.store import save_contacts
+from exports.imports.reading.encodings import DETECTABLE, find_encoding
 from exports.models import ContactImport, IdentifierList, PrivacyRequest, Sync, Tenant
 from tests.support.console.pages import fields_of, sign_in_as, sign_in_with_all_roles, submit_form, text_of
 from tests.support.constants import ALIASES
@@ -98,6 +100,32 @@ def test_script_waits_for_its_encoding_once(tenant: Tenant) -> None:
 def test_check_names_the_question_and_stores_nothing(tenant: Tenant) -> None:
     assert "which encoding" in wait(tenant, SPANISH, "--check")
     assert not ContactImport.objects.exists()
+
+
+@pytest.mark.parametrize(
+    ("encoding", "city"),
+    [("big5", "台北市中山區南京東路"), ("euc-jp", "東京都新宿区さくら町"), ("cp932", "東京都新宿区")],
+)
+def test_east_asian_file_is_asked_about(manager: RoleClient, tenant: Tenant, encoding: str, city: str) -> None:
+    content = f"id,city\n1,{city}\n".encode(encoding)
+    wait(tenant, content)
+
+    url = upload(manager, content)
+    assert city in text_of(manager.get(url))
+    answer(manager, get_latest().question.choices[-1])
+    preview_and_confirm(manager, url)
+
+    assert read_values(tenant, "city") == {"1": city}
+
+
+def test_guess_that_is_not_listed_is_asked_about(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("chardet.detect", lambda *_, **__: {"encoding": "shift_jis_2004"})
+
+    assert "which encoding" in wait(tenant, "id,city\n1,東京都\n".encode("shift_jis"))
+
+
+def test_every_possible_guess_can_be_chosen() -> None:
+    assert [find_encoding(str(lookup_encoding(name))) for name in DETECTABLE] == list(DETECTABLE)
 
 
 def test_encoding_that_nobody_chose_is_not_remembered(tenant: Tenant) -> None:
@@ -254,13 +282,14 @@ def test_ditto_marks_move_no_value(tenant: Tenant, rows: str) -> None:
     assert read_values(tenant, "notes") == {line[0]: line[-1] for line in content.splitlines()[1:]}
 
 
-@pytest.mark.soak_except("Email,Notes*", "content4")
+@pytest.mark.soak_except("Email,Notes*", "*20270102*", "content5")
 @pytest.mark.parametrize(
     "content",
     [
         'Email,Notes,Date\nann@example.org,"stop all\nbo@example.org\ncy@example.org,said stop"\n',
         'Name,Email,Notes\n3M,ann@example.org,"stop all\nBo Berg,bo@example.org,\nCy Cole,cy@example.org,stop"\n',
         'external_id,Notes,Date\n999,"stop all\n1000\n1001,said stop"\n',
+        'external_id,Notes,Date\n20270102,"stop all\n20270103\n20270104,said stop"\n',
         'Phone,Notes,Date\n+44 113 496 0001,"stop all\n+441134960002\n+44 113 496 0003,said stop"\n',
         'Name,Street,Zip,Note,Date\nAl Ames,1 Elm St,LS1 4AB,"no\nBo Berg,2 Oak St,M1 1AE\nCy Co,3 Ash St,B2 4QA,no"\n',
     ],
@@ -442,6 +471,9 @@ def test_repeated_upload_of_objections_asks_about_other_hidden_rows(tenant: Tena
     [
         'external_id,Notes,Date\n1001,"Called\n2 times, angry\nMoved to 12 Mill Road",2027-01-04\n',
         'Notes,external_id,Reason,Date\nnone,1001,"Called\nTwice",2027-01-04\n',
+        'Ticket,Email,Notes\n4711,ann@example.org,"Please stop.\n2027-01-03\nAnn"\n',
+        'external_id,Notes\n1001,"Please stop.\r\n3.1.2027 14:05\r\nAnn"\n',
+        'Street,Zip,Name,Notes\n1 Elm St,06457,Al Ames,"Please stop.\nJanuary 3, 2027\nAl"\n',
     ],
 )
 def test_objection_with_a_note_of_several_lines_is_imported_unasked(tenant: Tenant, content: str) -> None:
