@@ -16,6 +16,7 @@ os.environ.setdefault("CELERY_SKIP_CHECKS", "1")
 
 from celery import Celery, signals
 from celery.beat import Scheduler, SchedulingError, Service
+from django.apps import apps
 from django.conf import settings
 from django.db import close_old_connections
 from kombu import Queue
@@ -57,6 +58,8 @@ HEARTBEATS_PER_PING = 3
 logger = logging.getLogger(__name__)
 
 startup.load_settings("celery")
+if not apps.apps_ready:  # Celery itself has imported this module, so the process is a worker or beat.
+    startup.omit_console()
 app = Celery("contact-exports")
 
 

@@ -121,7 +121,7 @@ def load_application(command: str) -> None:
 
     if command in SCRIPTED_COMMANDS:
         gc.disable()  # Loading leaves little garbage, and looking for it takes a tenth of a small command's time.
-        settings.LOADS_CONSOLE = False
+        startup.omit_console()
         django.setup()
         load_command_class("exports", command)
         startup.freeze_gc(runs_imports=True)

@@ -17,6 +17,7 @@ from django.contrib.auth.models import User
 from django.db import transaction
 from django.db.models import Q
 from django.db.models.functions import Greatest
+from django.utils.module_loading import import_string
 from pydantic import BaseModel
 
 from exports.access import TenantScope, find_tenant_scope, may_replace_unsent
@@ -226,12 +227,21 @@ def _replace(item: BulkActionItem) -> str:
 
 Handler = Callable[[BulkActionItem], str]
 """Processes one item, and returns its outcome."""
+
+
+def _make_reconciler(batch: Sequence[BulkActionItem]) -> Handler:
+    # By name, because this app may not import that one.
+    handler: Handler = import_string("reconciliation.bulk_reconciliation.make_handler")(batch)
+    return handler
+
+
 HANDLERS: dict[str, Callable[[Sequence[BulkActionItem]], Handler]] = {
     "cancel": lambda _batch: _cancel,
     "dismiss": lambda _batch: _dismiss,
     "replace": lambda _batch: _replace,
+    "reconcile": _make_reconciler,
 }
-"""Makes the handler for a batch of items, by the kind of action. The reconciliation app adds more entries."""
+"""Makes the handler for a batch of items, by the kind of action."""
 
 
 def _derive_request_id(action: BulkAction, job_id: UUID) -> UUID:

@@ -19,13 +19,15 @@ from exports import metrics
 from exports.background.backlogs import Backlog, claim_next, lock_next
 from exports.background.cron import run_due
 from exports.conf import IMPORT_THREADS
-from exports.imports.runner import run_import
 from exports.imports.state import holds
 from exports.imports.state.lease import ImportStoppedError, lease_expiry
 from exports.imports.state.lifecycle import lock_sync, start_scheduled_sync
 from exports.models import ContactImport, ImportSource, ImportStatus, Sync
 from exports.models.base import ClockTimestamp
 from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES
+
+# The process that only schedules imports needs none of their code.
+lazy from exports.imports.runner import run_import
 
 MAX_SHORT_SECONDS: Final = 10
 MAX_INTERRUPTIONS: Final = 2

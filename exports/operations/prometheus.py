@@ -28,8 +28,10 @@ from exports.access import TenantScope
 from exports.background.broker import is_broker_ready
 from exports.background.heartbeats import MAX_AGE_SECONDS
 from exports.conf import get_settings
-from exports.operations import health
 from exports.support.server_errors import describe_server_error
+
+# It imports every background job, and only the web process serves the gauges.
+lazy from exports.operations import health
 
 logger = logging.getLogger(__name__)
 

@@ -11,8 +11,9 @@ from http import HTTPStatus
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
-import h11
-from socksio import ProtocolError, socks5
+# Every process parses the setting, but few open a tunnel.
+lazy import h11
+lazy from socksio import ProtocolError, socks5
 
 PERCENT_ENCODING_HINT: Final = (
     "Percent-encode special characters in the password, such as # (%23), / (%2F), ? (%3F), @ (%40) and % (%25)."

@@ -43,7 +43,9 @@ from exports.models.imports import (
     Resolution,
 )
 from exports.purposes import Purpose
-from exports.queries.attention import STALLED_SOURCES
+
+# Only a dismissal needs it, and it imports the rules of delivery.
+lazy from exports.queries.attention import STALLED_SOURCES
 
 
 def submit_import(record: ContactImport, file: IO[bytes]) -> None:
