@@ -79,10 +79,13 @@ class Command(UserCommand):
             )
         try:
             new = self._read_request(options)
+            given = ["--check"] if options["check"] else ["--id", options["id"]]
+            command_line = shlex.join(["start_export", options["partner"], *given])
+            self.audit(build_unsaved_export(new.destination, new.job_id), command_line)
             if options["check"]:
                 self._check(new, as_json=options["json"])
                 return
-            job = self._start(new, shlex.join(["start_export", options["partner"], "--id", options["id"]]))
+            job = self._start(new)
             if options["wait"] or options["timeout"] is not None:
                 self._wait(job, options)
             else:
@@ -110,8 +113,7 @@ class Command(UserCommand):
             body["id"] = derive_id(partner.id, f"start_export:{options['id']}")
         return NewExport(partner, self.actor, body)
 
-    def _start(self, new: NewExport, command_line: str) -> ExportJob:
-        self.audit(build_unsaved_export(new.destination, new.job_id), command_line)
+    def _start(self, new: NewExport) -> ExportJob:
         match new.create():
             case creation.Created(job):
                 self.say(f"Started export {job.id}.")

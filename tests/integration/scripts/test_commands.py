@@ -155,6 +155,7 @@ def test_audit_log_names_the_user_the_command_and_the_export(script, shop):
     shop.worker.run(ExportJob.objects.get())
     script.call("export_recipients", job_id)
     script.call("cancel_export", job_id, "--reason=Wrong list")
+    script.call("start_export", "--check")
     script.call("start_export", "--id=refused", "--value=Code=A")
 
     page = shop.sign_in_as("Export auditors").get("/admin/audit-log/", {"actor": "nightly"})
@@ -167,6 +168,7 @@ def test_audit_log_names_the_user_the_command_and_the_export(script, shop):
         "nightly Ran a command Letter shop cancel_export",
         "nightly Tried to cancel export Letter shop Wrong list",
         "nightly Ran a command No export start_export 'Letter shop' --id refused",
+        "nightly Ran a command No export start_export 'Letter shop' --check",
     ):
         assert line in text_of(page)
     assert job_id not in text_of(page)
