@@ -156,7 +156,7 @@ class FeedKind(StrEnum):
         "export.Waiting",
         PROBLEM,
         "Waiting longer than expected",
-        "Our system is busy or partly down, or an import is taking long. Nothing has been sent yet.",
+        "{detail} Nothing has been sent yet.",
     )
     IMPORT_FAILED = (
         "import.Failed",

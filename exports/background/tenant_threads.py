@@ -17,6 +17,8 @@ MAX_THREADS: Final = 8
 """How many tenants one job serves at once. Each thread has a database connection."""
 CHECK_SECONDS: Final = 0.25
 """How often a job looks for other tenants' work while a thread is busy."""
+REST_FACTOR: Final = 20
+"""A long backlog slows that search. The pause is then this many times as long, so that the cost stays linear."""
 
 
 class TenantThreads:
@@ -38,12 +40,14 @@ class TenantThreads:
         deadline = time.monotonic() + max_seconds
         blocked: set[UUID] = set()  # Their due work is locked by someone else.
         while time.monotonic() < deadline:
+            started_at = time.monotonic()
             for tenant_id in find_due():
                 if tenant_id not in self._busy and tenant_id not in blocked and len(self._busy) < MAX_THREADS:
                     self._busy[tenant_id] = _start(partial(process_next, tenant_id), deadline)
             if not self._busy:
                 return
-            wait(self._busy.values(), CHECK_SECONDS, FIRST_COMPLETED)
+            pause = max(CHECK_SECONDS, REST_FACTOR * (time.monotonic() - started_at))
+            wait(self._busy.values(), min(pause, max_seconds), FIRST_COMPLETED)
             finished = [tenant_id for tenant_id, future in self._busy.items() if future.done()]
             for tenant_id in finished:
                 has_found_work = self._busy.pop(tenant_id).result()

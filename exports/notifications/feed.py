@@ -100,9 +100,17 @@ def report_late_exports() -> int:
     waiting = ExportJob.objects.filter(is_overdue, ~was_held, status=Status.QUEUED)
     late = waiting.exclude(Q(IS_EXPORT_HELD) | Exists(reported)).order_by("woken_at")[:MAX_LATE_EXPORTS]
     behind_sources = ExportJob.objects.filter(~Exists(reported), id__in=find_long_waits().values("job_id"))
+    causes = {"No worker has started it.": late, "An import is taking long.": behind_sources[:MAX_LATE_EXPORTS]}
     events = [
-        FeedEvent(tenant_id=job.tenant_id, destination_id=job.destination_id, job_id=job.id, kind=FeedKind.WAITING)
-        for job in [*late, *behind_sources[:MAX_LATE_EXPORTS]]
+        FeedEvent(
+            tenant_id=job.tenant_id,
+            destination_id=job.destination_id,
+            job_id=job.id,
+            kind=FeedKind.WAITING,
+            detail=cause,
+        )
+        for cause, jobs in causes.items()
+        for job in jobs
     ]
     FeedEvent.objects.bulk_create(events, ignore_conflicts=True)
     return len(events)

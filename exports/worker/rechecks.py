@@ -68,7 +68,7 @@ def _update_or_end_hold(hold: Hold) -> None:
     export = cast("ExportForPolicy", find_for_policy(cast("UUID", hold.job_id)))
     job = export.job
     if job.status in TERMINAL or job.version != hold.version:
-        _end(hold, "The export was cancelled or changed.")
+        _end(hold, "The export has ended." if job.status in TERMINAL else "The export's partner was changed.")
         return
     if has_link_expired(export):
         _end(hold, "Its link has expired.")  # The next wake-up rejects it.

@@ -94,7 +94,8 @@ class FeedFormPage(FormPage[Feed]):
         feed = self.record
         questions = [question.column for question in feed.open_questions]
         accepted = [risk.summary for risk in feed.accepted_risks]
-        return [feed.name, feed.settings.replace(omissions={}).as_json(), sorted(feed.header), questions, accepted]
+        choices = feed.settings.replace(omissions={}, skipped_cells=None)  # An import changes these by itself.
+        return [feed.name, choices.as_json(), sorted(feed.header), questions, accepted]
 
     def lock_feed(self) -> Feed:
         """Wait for a running import, and return the feed as the form showed it. Call it in a transaction."""

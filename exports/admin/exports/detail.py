@@ -38,7 +38,7 @@ from exports.purposes import describe_purposes
 from exports.queries import keyset
 from exports.queries.evidence_text import format_actor, shorten_name
 from exports.queries.exported_contacts import list_contact_numbers
-from exports.queries.history import MAX_HISTORY_ROWS, History
+from exports.queries.history import MAX_HISTORY_ROWS, History, load_history
 from exports.queries.receipts import NO_RECEIPT, build_receipt
 from exports.queries.recipients import has_recipients
 from exports.states import Status
@@ -281,7 +281,10 @@ class ContactsView(Page[ExportJob]):
             rows.append((contact, _get_values(contact, shown)))
 
         audit(self.request, "Viewed the contacts of an export", job)
-        return super().get_context_data(fields=shown, page=keyset.Page(rows, next_cursor, None), **kwargs)
+        file = None if rows else load_history(job).file
+        had_contacts = file is not None and file.rows > file.counts.get("removed", 0)
+        page = keyset.Page(rows, next_cursor, None)
+        return super().get_context_data(fields=shown, page=page, had_contacts=had_contacts, **kwargs)
 
 
 def _get_values(contact: Contact | None, fields: list[ContactField]) -> list[str]:

@@ -41,7 +41,7 @@ from exports.purposes import list_all_purposes
 from exports.sql import execute
 from exports.states import Status
 
-_OUTDATED: Final = "The field has been renamed or deleted since this change was requested."
+_OUTDATED: Final = "The field has been {} since this change was requested."
 _SUPPRESSED: Final = """
 SELECT exports_suppressed_contacts(%(id)s, ARRAY[purpose]), purpose FROM unnest(%(purposes)s::text[]) purpose
 """
@@ -103,7 +103,7 @@ def rename_field(field: ContactField, key: str) -> None:
         changes = ContactImport.objects.filter(tenant_id=field.tenant_id, source=ImportSource.FIELD)
         for change in changes.filter(finished_at=None).only("settings"):
             if field.key in change.settings.columns:
-                changes.filter(id=change.id).finish(ImportStatus.FAILED, detail=_OUTDATED)
+                changes.filter(id=change.id).finish(ImportStatus.FAILED, detail=_OUTDATED.format("renamed"))
 
         field.key = key
         field.save(update_fields=["key"])
@@ -285,7 +285,7 @@ def _remap_columns(field: ContactField, key: str) -> None:
 def _get_changeable_field(tenant_id: UUID, settings: ImportSettings) -> ContactField:
     field = ContactField.objects.filter(tenant_id=tenant_id, key__in=settings.columns).first()
     if field is None:
-        raise ContactDataError(_OUTDATED)
+        raise ContactDataError(_OUTDATED.format("deleted"))  # Renaming it ends the change at once.
     if not settings.changes_only_keys:  # Otherwise, no cell of a partner's file changes.
         _require_rewritable(field)
     return field

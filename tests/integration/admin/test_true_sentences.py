@@ -8,12 +8,13 @@ from django.urls import reverse
 
 from exports.admin.exports.urls import export_url
 from exports.contacts.store import save_contacts
-from exports.models import Destination, ExportJob, Hold
+from exports.models import Destination, ExportedContacts, ExportJob, Hold
 from tests.support import situations, transitions
 from tests.support.console.banners import fetch_banner, read_choice
 from tests.support.console.bulk_reconciliation import open_form, preview
 from tests.support.console.pages import sign_in_with_all_roles, text_of
 from tests.support.factories import ExportFactory
+from tests.support.letter_shop import ANN_AND_BOB, LetterShop
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
@@ -101,3 +102,13 @@ def test_hold_of_a_cancelled_export_says_that_it_has_ended(user: RoleClient, app
 def test_partner_without_a_contract_is_not_said_to_have_a_damaged_one(destination: Destination) -> None:
     with pytest.raises(CommandError, match=r"^This partner has no contract yet\.$"):
         call_command("export_partner", destination.name, tenant=destination.tenant.slug)
+
+
+def test_page_of_contacts_says_why_it_is_empty(partner, local_worker) -> None:
+    shop = LetterShop(partner, local_worker, ANN_AND_BOB)
+    sent, waiting = shop.export(), shop.start_export()
+    ExportedContacts.objects.all().delete()
+    manager = shop.sign_in_as("Contact managers")
+
+    assert "has expired" in text_of(manager.get(export_url(sent.id, "contacts")))
+    assert "sent no contacts" in text_of(manager.get(export_url(waiting.id, "contacts")))

@@ -121,7 +121,8 @@ def test_repeated_wake_ups_do_not_hide_that_an_export_is_late_but_a_recent_hold_
 
     run_as("worker", report_late_exports)
 
-    assert [event.job_id for event in FeedEvent.objects.filter(kind=FeedKind.WAITING)] == [late.id]
+    [event] = FeedEvent.objects.filter(kind=FeedKind.WAITING)
+    assert (event.job_id, event.detail) == (late.id, "No worker has started it.")
     assert reload(late).status == Status.QUEUED
 
 
