@@ -202,7 +202,8 @@ class SelectionForm(ActionForm):
 
     def _add_value_input(self, header: str) -> None:
         name = name_value_input(header)
-        messages = {"invalid": f"{header}: {COLUMN_VALUE_RULE}", "required": f"Fill in “{header}”."}
+        invalid = f"{header}: {COLUMN_VALUE_RULE}".replace("%", "%%")  # Django formats this one.
+        messages = {"invalid": invalid, "required": f"Fill in “{header}”."}
         self.fields[name] = forms.RegexField(COLUMN_VALUE, label=header, strip=True, error_messages=messages)
         self.value_names[header] = name
 

@@ -13,6 +13,7 @@ from exports.actions import run_schedules
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import find_refusal
 from exports.actions.holds import EndHoldRequest, end_hold
+from exports.admin.selections import name_value_input
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.store import save_contacts
 from exports.errors import SelectionError
@@ -238,3 +239,13 @@ def test_schedule_passes_its_name_and_values_to_its_exports(german_partner: Germ
         assert ("Welcome pack" in text_of(administrator.get("/admin/exports/schedule/", {"q": search}))) is is_found
     german_partner.change_contract(columns=["external_id", CAMPAIGN | {"header": "Code"}])
     assert "rejected. The contract needs a value for each export in: Code." in text_of(administrator.get(page))
+
+
+def test_invalid_value_is_refused_at_a_column_with_a_percent_sign(german_partner: GermanPartner) -> None:
+    german_partner.change_contract(columns=["external_id", {"format": "per_export", "header": "Rate %"}])
+    operator = sign_in_as("Export operators", german_partner.tenant)
+    url = f"{EXPORTS}start/?destination={german_partner.destination.id}"
+
+    page = submit_form(operator, url, confirmed="yes", **{name_value_input("Rate %"): "a b"})
+
+    assert "Rate %: Enter up to 60 letters" in text_of(page)
