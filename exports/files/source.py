@@ -47,6 +47,7 @@ from exports.files.opt_outs import (
     judge_marked_fields,
     list_opt_out_conditions,
     list_validity_conditions,
+    makes_stop_file,
 )
 from exports.files.ordering import compose_sorted
 from exports.files.sent_contacts import SentContacts
@@ -233,7 +234,10 @@ class ContactQuery:
         for index, entry in enumerate(entries):
             is_from_contract = index < len(self.contract.filters)
             kind = StepKind.CONTRACT_CONDITION if is_from_contract else StepKind.EXPORT_CONDITION
-            steps.append(QueryStep(kind, labels[index], self._compose_entry(entry), entry))
+            # An invalid value such as "DNC" counts as an opt-out everywhere, so a stop file must list it.
+            is_stop_file = self.contract.is_stop_file if is_from_contract else self.is_stop_file
+            or_invalid = makes_stop_file([entry], self.fields, is_stop_file=is_stop_file)
+            steps.append(QueryStep(kind, labels[index], self._compose_entry(entry, or_invalid=or_invalid), entry))
 
         # These come before the export's conditions, so that the share that they leave out is steady.
         position = len(self.contract.filters)

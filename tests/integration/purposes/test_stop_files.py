@@ -67,6 +67,15 @@ def test_rest_selection_has_every_opt_out_only_if_it_says_that_it_is_a_stop_file
     assert statuses == [201, 200, 409]
 
 
+def test_stop_file_lists_whoever_has_an_invalid_value_in_the_selected_field(club):
+    save_contacts(club.tenant.id, {"cem": {"do_not_call": "DNC"}})
+    club.add_partner("centre", purposes=[PHONE], filters=[NO_CALLS], is_stop_file=True)
+
+    assert club.receive("centre") == {"ann", "bob", "cem"}
+    assert club.receive("calls", NO_CALLS, is_stop_file=True) == {"ann", "bob", "cem"}
+    assert club.receive("calls", NO_CALLS, is_stop_file=False) == {"bob"}
+
+
 def test_invalid_value_in_a_sent_field_takes_nobody_from_what_may_be_a_stop_file(club):
     save_contacts(club.tenant.id, {"ann": {"do_not_contact": "DNC"}})
     club.add_partner("centre", purposes=[PHONE], columns=["external_id", "do_not_contact"], max_invalid_percent=100)
