@@ -14,13 +14,14 @@ from exports.contracts.contract import Contract
 from exports.contracts.versions import read_contract
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.narrowing import load_query
+from exports.files.received import find_unwritable
 from exports.files.review import count_file
 from exports.files.safety import COUNTING_CHECKS, Check
 from exports.files.sizes import find_size_problem
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry, Destination, ExportJob, Selection
 from exports.queries.findings import list_unaccepted_findings
-from exports.queries.holds import ask_policy, list_holds
+from exports.queries.holds import ALL_HELD, ask_policy, list_holds
 from exports.states import Status, derive_delivery_key
 from exports.support.rounding import round_count
 
@@ -76,7 +77,7 @@ def check_export(
         SelectionError: The contract no longer fits the tenant's fields or lists.
     """
     job = build_unsaved_export(partner, job_id)
-    holds = [hold.public_reason or "All exports are on hold." for hold in list_holds([job]).get(job.id, [])]
+    holds = [hold.public_reason or ALL_HELD for hold in list_holds([job]).get(job.id, [])]
     rejections = list(ask_policy(job)[1])
     contract = read_contract(partner.active_contract_id)
     if contract is None:
@@ -91,10 +92,14 @@ def check_export(
     for finding in list_unaccepted_findings(job, contract, counts, selection):
         if not (is_rounded and finding.check in _REVEALING_CHECKS):
             holds.append(finding.describe())
-    if partner.traits.stores_files and not is_rounded and (problem := find_size_problem(query, counts.rows)):
+    if is_rounded:
+        return Forecast(_round_waterfall(counts), is_rounded, holds, rejections)
+
+    if partner.traits.stores_files and (problem := find_size_problem(query, counts.rows)):
         rejections.append(problem)
-    waterfall = _round_waterfall(counts) if is_rounded else [CheckedLine(*line) for line in counts.waterfall]
-    return Forecast(waterfall, is_rounded, holds, rejections)
+    if find_unwritable(query, 1):
+        rejections.append("A contact's value does not fit the file's encoding or its column. See “New export”.")
+    return Forecast([CheckedLine(*line) for line in counts.waterfall], is_rounded, holds, rejections)
 
 
 def _round_waterfall(counts: BuildCounts) -> list[CheckedLine]:

@@ -9,7 +9,7 @@ from tqdm import tqdm
 from exports.models import ExportJob
 from exports.queries.evidence_text import failure_detail
 from exports.queries.history import DownloadState, History
-from exports.queries.holds import choose_shown_hold, list_holds
+from exports.queries.holds import ALL_HELD, choose_shown_hold, list_holds
 from exports.queries.outcomes import Outcome, Standing, find_standing
 from exports.states import Status
 
@@ -42,7 +42,7 @@ def describe_standing(standing: Standing) -> str:
     subject = f"The replacement {job.id}" if job.replaces_job_id else f"Export {job.id}"
     match standing.outcome:
         case Outcome.DELIVERED:
-            return f"{subject} was {'downloaded' if history.stored_file else 'delivered'}."
+            return f"{subject} was {'downloaded by' if history.stored_file else 'delivered to'} {job.destination}."
         case Outcome.WAITING:
             return f"{subject} is not finished. {_describe_progress(history)}"
         case Outcome.NOT_SENT:
@@ -56,7 +56,7 @@ def describe_standing(standing: Standing) -> str:
 def _describe_progress(history: History) -> str:
     job, progress = history.job, history.progress
     if hold := choose_shown_hold(list_holds([job]).get(job.id, [])):
-        return hold.public_reason or "All exports are on hold."
+        return hold.public_reason or ALL_HELD
     if history.download_state is DownloadState.BLOCKED:
         return "The file cannot be downloaded, because someone in it has objected or opted out."
     if history.download_state:

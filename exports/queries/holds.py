@@ -24,6 +24,8 @@ from exports.states import Status
 
 logger = logging.getLogger(__name__)
 
+ALL_HELD: Final = "All exports are on hold."
+
 
 class Scope(StrEnum):
     """The scope of a hold. The values are ordered from narrowest to widest."""

@@ -36,7 +36,7 @@ def find_proven_unsent(original_ids: Collection[UUID]) -> set[UUID]:
 
 
 def is_proven_unsent(job: ExportJob) -> bool:
-    """Like `find_proven_unsent()`, but for one export that has ended undelivered, whatever its replacements did."""
+    """Like `find_proven_unsent()`, but for one undelivered or stopping export, without its replacements."""
     if find_rewound([job.original_id]):
         return False
     return job.delivery_authorized_at is None or _proves_unsent(load_case(job))

@@ -26,4 +26,4 @@ def test_killed_script_sends_one_file_when_it_runs_again(partner, local_worker, 
         assert second.wait() == 0
 
     assert shop.read_files() == {"contacts-1.csv": b"external_id\nann\nbob\n"}
-    assert f"Export {ExportJob.objects.get().id} was delivered." in second.read_output()
+    assert f"Export {ExportJob.objects.get().id} was delivered to Letter shop." in second.read_output()

@@ -5,6 +5,7 @@ from argparse import ArgumentParser, ArgumentTypeError
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, Final, assert_never
+from uuid import UUID
 
 from django.core.management.base import CommandError
 from rest_framework.exceptions import ParseError, ValidationError
@@ -18,7 +19,7 @@ from exports.files.counts import StepKind
 from exports.management import export_command
 from exports.management.export_command import UserCommand, parse_text
 from exports.management.waiting import describe_standing, wait_for_outcome
-from exports.models import ExportJob
+from exports.models import Destination, ExportJob
 from exports.queries.outcomes import Outcome
 from exports.support.ids import derive_id
 from exports.support.rounding import describe_rounded
@@ -110,8 +111,20 @@ class Command(UserCommand):
         request.is_valid(raise_exception=True)
         body = dict(request.validated_data)
         if options["id"]:
-            body["id"] = derive_id(partner.id, f"start_export:{options['id']}")
+            body["id"] = self._derive_export_id(partner, options["id"])
         return NewExport(partner, self.actor, body)
+
+    def _derive_export_id(self, partner: Destination, run_id: str) -> UUID:
+        """Refuse if a user has moved this run's export here from another partner, as it would then be sent twice."""
+        partner_ids = self.tenant.destinations.values_list("id", flat=True)
+        ids = {partner_id: derive_id(partner_id, f"start_export:{run_id}") for partner_id in partner_ids}
+        started = ExportJob.objects.filter(id__in=ids.values())
+        moved = started.filter(destination=partner).first()
+        if moved and not started.filter(id=ids[partner.id]).exists():
+            raise CommandError(
+                f"This --id has started export {moved.id}, which was then moved to {partner}. Nothing was started."
+            )
+        return ids[partner.id]
 
     def _start(self, new: NewExport) -> ExportJob:
         match new.create():
@@ -155,7 +168,7 @@ class Command(UserCommand):
             self.print_json(ForecastSerializer(forecast).data)
         else:
             self.stdout.write("\n".join(_describe_forecast(forecast)))
-        if may_view_contacts:
+        if may_view_contacts:  # A started export shows this count to everyone, but a check must not.
             self._warn_of_unknown_ids(new)
         if ExportJob.objects.filter(id=new.job_id).exists():
             self.say(f"This --id has already started export {new.job_id}, and starts no second one.")

@@ -15,6 +15,7 @@ from tests.support.factories import ApiTestClientFactory, DestinationFactory, Ex
 from tests.support.installation import manage, run_python
 from tests.support.letter_shop import ANN_AND_BOB, LetterShop
 from tests.support.queries import reload
+from tests.support.rewinds import rewind_database
 from tests.support.scripts import Script
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -303,3 +304,34 @@ def test_exit_code_says_whether_a_partner_file_differs(script, shop, tmp_path):
     assert (differs.returncode, "people-{" in differs.stdout) == (1, True)
     assert run_python(script.environment, *check).returncode == 2
     assert shop.destination.contracts.count() == 1
+
+
+def test_stop_after_a_restore_does_not_promise_that_nothing_was_sent(approved_destination, stack, spool):
+    script = Script(approved_destination, stack, spool)
+    job = ExportFactory.create(destination=approved_destination, running=True)
+    rewind_database()
+
+    done = script.call("cancel_export", job.id)
+
+    assert (done.returncode, done.stdout) == (6, "StopRequested\n")
+
+
+def test_moved_export_is_not_started_again_for_its_new_partner(script, shop):
+    script.destination = DestinationFactory.create(tenant=shop.tenant, approved=True)
+    job_id = script.call("start_export", "--id=run").stdout.strip()
+    move = {"destination_id": str(shop.destination.id), "expected_version": 1}
+    assert shop.crm.post(move, f"{job_id}/terms/").status_code == 200
+    shop.worker.run(ExportJob.objects.get())
+    assert "was delivered to Letter shop." in script.call("start_export", "--id=run", "--wait").stderr
+
+    script.destination = shop.destination
+    refused = script.call("start_export", "--id=run")
+
+    assert (refused.returncode, job_id in refused.stderr, ExportJob.objects.count()) == (1, True, 1)
+
+
+def test_check_foresees_a_value_that_the_encoding_lacks(partner, local_worker, stack, spool):
+    shop = LetterShop(partner, local_worker, {"ann": {"city": "東京"}}, columns=["city"], encoding="windows-1252")
+
+    assert Script(shop.destination, stack, spool).call("start_export", "--check").returncode == 4
+    assert reload(shop.export()).status == Status.FAILED
