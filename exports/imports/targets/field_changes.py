@@ -37,7 +37,7 @@ from exports.models import (
     Schedule,
     Selection,
 )
-from exports.purposes import list_all_purposes
+from exports.purposes import describe_purposes, list_all_purposes
 from exports.sql import execute
 from exports.states import Status
 
@@ -213,10 +213,13 @@ def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
     yield
 
     _get_changeable_field(tenant_id, settings)  # The field may have come into use meanwhile.
-    if released := sorted({number for number, _ in suppressed - _find_suppressed(tenant_id)}):
+    if released := suppressed - _find_suppressed(tenant_id):
+        numbers = sorted({number for number, _ in released})
+        scope = describe_purposes([purpose for number, purpose in released if number == numbers[0]])
         raise ContactDataError(
-            f"Some contacts are suppressed only through a value in this field ({len(released):,}, such as contact "
-            f"number {released[0]}). Record an objection for the ID of each first."
+            f"Some contacts are suppressed only through a value in this field ({len(numbers):,}, such as contact "
+            f"number {numbers[0]}, for {scope}). First decide any possible matches under “Privacy requests”. "
+            "If a contact did object, record an objection for its ID, with the same purposes."
         )
     if settings.deletes_field:
         # An erasure could no longer recognize these values. A condition without a value fails validation.

@@ -85,6 +85,7 @@ def test_field_cannot_be_deleted_while_a_suppression_depends_on_it(
 
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
     assert "suppressed only through a value in this field" in refused.detail
+    assert "for all purposes). First decide any possible matches" in refused.detail
     suppress(german_partner.tenant, external_id="eve")
     assert confirm_change(manager, submit_form(manager, url).url).status == ImportStatus.COMPLETED
 
