@@ -12,6 +12,7 @@ from exports.contacts.conditions import ADDRESS_RULES, LIST_FIELDS, list_field_k
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import Contract
 from exports.contracts.versions import read_contract
+from exports.errors import SelectionError
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.narrowing import load_query
 from exports.files.received import find_unwritable
@@ -22,6 +23,7 @@ from exports.files.source import ContactQuery
 from exports.models import AuditEntry, Destination, ExportJob, Selection
 from exports.queries.findings import list_unaccepted_findings
 from exports.queries.holds import ALL_HELD, ask_policy, list_holds
+from exports.queries.mailings import Mailing, find_repeats
 from exports.states import Status, derive_delivery_key
 from exports.support.rounding import round_count
 
@@ -38,14 +40,16 @@ class CheckedLine(NamedTuple):
     remaining: int | None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Forecast:
     """What an export would do if it were built now. Without a usable contract, it has no `waterfall`."""
 
-    waterfall: list[CheckedLine] | None
-    is_rounded: bool
     holds: list[str]
     rejections: list[str]
+    repeats: list[UUID]
+    """The exports with the same selection, about which the console would ask."""
+    waterfall: list[CheckedLine] | None = None
+    is_rounded: bool = False
 
 
 def build_unsaved_export(partner: Destination, job_id: UUID) -> ExportJob:
@@ -62,44 +66,43 @@ def load_new_query(
 
 
 def check_export(
-    partner: Destination,
-    actor: str,
-    job_id: UUID,
-    *,
-    selection: Selection | None,
-    not_before: datetime | None,
-    column_values: dict[str, str],
-    may_view_contacts: bool,
+    mailing: Mailing, actor: str, job_id: UUID, *, not_before: datetime | None, may_view_contacts: bool
 ) -> Forecast:
-    """Count the file of an export with valid terms, and run the worker's safety checks on that count.
-
-    Raises:
-        SelectionError: The contract no longer fits the tenant's fields or lists.
-    """
+    """Count the file of an export with valid terms, and run the worker's safety checks on that count."""
+    partner = mailing.destination
     job = build_unsaved_export(partner, job_id)
-    holds = [hold.public_reason or ALL_HELD for hold in list_holds([job]).get(job.id, [])]
-    rejections = list(ask_policy(job)[1])
-    contract = read_contract(partner.active_contract_id)
-    if contract is None:
-        return Forecast(None, is_rounded=False, holds=holds, rejections=rejections)
+    forecast = Forecast(
+        holds=[hold.public_reason or ALL_HELD for hold in list_holds([job]).get(job.id, [])],
+        rejections=list(ask_policy(job)[1]),
+        repeats=[repeat.job.id for repeat in find_repeats(mailing)],
+    )
+    if contract := read_contract(partner.active_contract_id):
+        try:
+            terms = contract.with_values(mailing.column_values)
+            query = load_new_query(partner, terms, mailing.selection, job_id, not_before)
+            if query.is_narrowed:
+                audit_count(actor, partner, query)
+            forecast.is_rounded = query.is_narrowed and not may_view_contacts
+            _add_counts(forecast, job, query, mailing.selection)
+        except SelectionError as error:  # The contract no longer fits the tenant's fields or lists.
+            forecast.rejections.append(str(error))
+    return forecast
 
-    query = load_new_query(partner, contract.with_values(column_values), selection, job_id, not_before)
-    is_rounded = query.is_narrowed and not may_view_contacts
-    if query.is_narrowed:
-        audit_count(actor, partner, query)
-    counts = count_file(query, partner.id)
 
-    for finding in list_unaccepted_findings(job, contract, counts, selection):
-        if not (is_rounded and finding.check in _REVEALING_CHECKS):
-            holds.append(finding.describe())
-    if is_rounded:
-        return Forecast(_round_waterfall(counts), is_rounded, holds, rejections)
+def _add_counts(forecast: Forecast, job: ExportJob, query: ContactQuery, selection: Selection | None) -> None:
+    counts = count_file(query, job.destination_id)
+    for finding in list_unaccepted_findings(job, query.contract, counts, selection):
+        if not (forecast.is_rounded and finding.check in _REVEALING_CHECKS):
+            forecast.holds.append(finding.describe())
+    if forecast.is_rounded:
+        forecast.waterfall = _round_waterfall(counts)
+        return
 
-    if partner.traits.stores_files and (problem := find_size_problem(query, counts.rows)):
-        rejections.append(problem)
+    forecast.waterfall = [CheckedLine(*line) for line in counts.waterfall]
+    if job.destination.traits.stores_files and (problem := find_size_problem(query, counts.rows)):
+        forecast.rejections.append(problem)
     if find_unwritable(query, 1):
-        rejections.append("A contact's value does not fit the file's encoding or its column. See “New export”.")
-    return Forecast([CheckedLine(*line) for line in counts.waterfall], is_rounded, holds, rejections)
+        forecast.rejections.append("A contact's value does not fit the encoding or its column. See “New export”.")
 
 
 def _round_waterfall(counts: BuildCounts) -> list[CheckedLine]:

@@ -16,11 +16,12 @@ from exports.admin.base.views import Page, Route
 from exports.admin.contract_text import describe_rule, describe_who, get_field_label
 from exports.admin.partners.pages import find_completion_times
 from exports.admin.partners.states import get_state
+from exports.choices import LinkState
 from exports.contacts.fields import load_fields
 from exports.contracts.contract import Contract
 from exports.contracts.versions import get_decision, prefetch_contracts, read_contract
 from exports.files.conditions import Fields
-from exports.models import Destination, PrivacyRequest
+from exports.models import Destination, PrivacyLink, PrivacyRequest
 
 PARTNER_COLUMNS: Final = (
     *("tenant", "partner", "state", "transport"),
@@ -29,7 +30,7 @@ PARTNER_COLUMNS: Final = (
 )
 REQUEST_COLUMNS: Final = (
     *("id", "tenant", "kind", "purposes", "received_on", "due_on", "finished_on", "in_time", "lifted_on"),
-    *("notices_sent", "notices_open", "notices_dismissed"),
+    *("notices_sent", "notices_open", "notices_dismissed", "undecided_matches"),
 )
 """A request's reference and author are left out, because either can name a person."""
 
@@ -99,7 +100,9 @@ def _describe_terms(contract: Contract, fields: Fields) -> tuple[object, ...]:
 
 def _list_requests(requests: QuerySet[PrivacyRequest]) -> Iterator[tuple[object, ...]]:
     yield REQUEST_COLUMNS
+    undecided = PrivacyLink.objects.filter(request=OuterRef("id"), state__in=[s for s in LinkState if s.is_undecided])
     counted = requests.select_related("tenant").annotate(
+        undecided=Subquery(undecided.values("request").annotate(count=Count("*")).values("count")),
         sent=Count("notices", filter=Q(notices__sent_to__gt="")),
         closed=Count("notices__closed_at"),
         planned=Count("notices"),
@@ -114,6 +117,7 @@ def _list_requests(requests: QuerySet[PrivacyRequest]) -> Iterator[tuple[object,
             *(request.id, request.tenant.slug, request.kind, "; ".join(request.purposes)),
             *(request.received_on, request.due_on, finished_on, _say(not is_late) if finished_on or is_late else None),
             *(lifted_on, request.sent, request.planned - request.closed, request.closed - request.sent),
+            request.undecided or 0,
         )
 
 

@@ -15,6 +15,7 @@ from exports.files.opt_outs import NO_STOP_FILE, selects_opt_outs
 from exports.files.selections import build_selection
 from exports.files.typed_values import check_joined_values
 from exports.models import Destination, ExportJob, Selection
+from exports.queries.mailings import Mailing
 
 
 class NewExport:
@@ -55,15 +56,13 @@ class NewExport:
                 self._check_conditions()
             creation.check_starter(self.destination)
             creation.check_terms(self.destination, self.selection, values)
-            return check_export(
-                self.destination,
-                self.actor,
-                self.job_id,
-                selection=self.selection,
-                not_before=self.body.get("not_before"),
-                column_values=values,
-                may_view_contacts=may_view_contacts,
-            )
+        name = self.body.get("name", "")
+        # A script may use one name again and again.
+        mailing = Mailing(self.destination, self.selection, values, name, is_new=True, routine_of=self.actor)
+        not_before = self.body.get("not_before")
+        return check_export(
+            mailing, self.actor, self.job_id, not_before=not_before, may_view_contacts=may_view_contacts
+        )
 
     def _check_conditions(self) -> None:
         requested = self.body["selection"]

@@ -318,6 +318,9 @@ class ForecastSerializer(serializers.Serializer[Any]):
     )
     holds = serializers.ListField(child=serializers.CharField(), help_text="Why the export would wait.")
     rejections = serializers.ListField(child=serializers.CharField(), help_text="Why it would not be sent.")
+    repeats = serializers.ListField(
+        child=serializers.UUIDField(), help_text="Recent or unfinished exports with the same selection. None stops it."
+    )
     unknown_ids = serializers.ListField(child=serializers.CharField(), required=False, help_text="As on creation.")
 
 

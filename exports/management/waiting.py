@@ -15,31 +15,33 @@ from exports.states import Status
 
 MIN_PAUSE_SECONDS: Final = 0.1
 MAX_PAUSE_SECONDS: Final = 2.0
-DO_NOT_RESEND: Final = "Do not send it again under another --id. Settle it on its page in the console."
+DO_NOT_RESEND: Final = "Do not send it again under another --id. Its page in the console says what to do."
 
 
 def wait_for_outcome(job: ExportJob, seconds: float) -> Standing:
     """Return the standing once it is no longer `WAITING`, or after `seconds`. A database may restart meanwhile."""
     started = time.monotonic()
-    standing = find_standing(job)
     # disable=None shows the line only on a terminal.
     with tqdm(disable=None, leave=False, bar_format="[{elapsed}] {desc}") as line:
-        while standing.outcome is Outcome.WAITING and (waited := time.monotonic() - started) < seconds:
+        while True:
+            waited = time.monotonic() - started
             try:
+                standing = find_standing(job)
+                if standing.outcome is not Outcome.WAITING or waited >= seconds:
+                    return standing
                 if not line.disable:
                     line.set_description_str(_describe_progress(standing.history))
-                time.sleep(min(max(waited / 10, MIN_PAUSE_SECONDS), MAX_PAUSE_SECONDS))
-                standing = find_standing(job)
             except OperationalError, InterfaceError:
+                if waited >= seconds:
+                    raise
                 connection.close()
-                time.sleep(MAX_PAUSE_SECONDS)
-    return standing
+            time.sleep(min(max(waited / 10, MIN_PAUSE_SECONDS), MAX_PAUSE_SECONDS))
 
 
-def describe_standing(standing: Standing) -> str:
+def describe_standing(standing: Standing, started: ExportJob) -> str:
     history = standing.history
     job = history.job
-    subject = f"The replacement {job.id}" if job.replaces_job_id else f"Export {job.id}"
+    subject = f"Export {job.id}" if job == started else f"Export {job.id}, which has taken its place,"
     match standing.outcome:
         case Outcome.DELIVERED:
             return f"{subject} was {'downloaded by' if history.stored_file else 'delivered to'} {job.destination}."

@@ -2,15 +2,19 @@
 
 from enum import Enum, auto
 from typing import Final, NamedTuple
+from uuid import UUID
+
+from django.db.models import QuerySet
 
 from exports.models import ExportJob
 from exports.queries.history import DownloadState, History, load_histories
+from exports.queries.mailings import MAX_REPEATS, find_possible_deliveries, load_mailing
 from exports.queries.replacements import is_proven_unsent
 from exports.states import UNFINISHED, Status
 
 
 class Outcome(Enum):
-    """If the exports of one delivery key differ, the earliest of these applies."""
+    """If the exports of one mailing differ, the earliest of these applies."""
 
     DELIVERED = auto()
     WAITING = auto()
@@ -37,9 +41,24 @@ def find_standing(job: ExportJob) -> Standing:
 
 
 def list_standings(job: ExportJob) -> list[Standing]:
-    """Return the standing of each export with this one's delivery key, newest first."""
-    same_key = ExportJob.objects.originals_and_replacements([job.original_id])
-    histories = load_histories(same_key.select_related("tenant", "destination").order_by("-created_at"))
+    """Return the standing of each export with this one's delivery key, and of those that took the place of all."""
+    standings = _load_standings(ExportJob.objects.originals_and_replacements([job.original_id]))
+    if all(outcome is Outcome.NOT_SENT or history.job.stop_request_id for outcome, history in standings):
+        standings += _load_standings(ExportJob.objects.filter(id__in=_find_later_exports(job)))
+    return standings
+
+
+def _find_later_exports(job: ExportJob) -> list[UUID]:
+    """Return the later exports of the same mailing, such as "Run again" starts. A script must not add another."""
+    mailing = load_mailing(job.id)
+    if mailing.counts_anniversaries:  # Another day's file has other people.
+        return []
+    repeats = find_possible_deliveries(mailing, MAX_REPEATS)
+    return [each.job.id for each in repeats if each.is_same_mailing and each.job.created_at > job.created_at]
+
+
+def _load_standings(jobs: QuerySet[ExportJob]) -> list[Standing]:
+    histories = load_histories(jobs.select_related("tenant", "destination").order_by("-created_at"))
     return [Standing(_judge(history), history) for history in histories.values()]
 
 

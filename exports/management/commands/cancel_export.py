@@ -20,7 +20,7 @@ lazy from exports.api.serializers import CancellationRequestSerializer
 class Command(UserCommand):
     """Cancel an export.
 
-    The exit status is 0 if nothing was or will be sent, 5 if a replacement still waits to be sent, and 6 if the
+    The exit status is 0 if nothing was or will be sent, 5 if another export waits to take its place, and 6 if the
     partner has the file, or may have.
     """
 
@@ -58,13 +58,13 @@ class Command(UserCommand):
         self._report(job)
 
     def _report(self, job: ExportJob) -> None:
-        """Say what the partner gets. A request covers one export, but another with its delivery key may be sent."""
+        """Say what the partner gets. A request covers one export, but another may have taken its place."""
         status = 0
         for outcome, history in list_standings(job):
             other = history.job
             is_building = other.status in {Status.QUEUED, Status.RUNNING}
             if is_building and other.stop_request_id is None:
-                self.say(f"The replacement {other.id} is still to be sent. Cancel that too.")
+                self.say(f"Export {other.id} is still to be sent in its place. To stop the mailing, cancel that too.")
                 status = max(status, EXIT_WAITING)
             # A restore can have lost the delivery of an export that seems to be stopping in time.
             elif not (is_proven_unsent(other) if is_building else outcome is Outcome.NOT_SENT):

@@ -20,7 +20,7 @@ class Command(ExportCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         super().add_arguments(parser)
-        parser.add_argument("--status", action="append", choices=list(map(str, Status)), help="repeat it for several")
+        parser.add_argument("--status", action="append", choices=list(map(str, Status)), help="delivered is Completed")
         parser.add_argument("--partner", type=parse_text, metavar="NAME")
         parser.add_argument("--name", type=parse_text, help="part of the export's name, in any case")
         parser.add_argument("--limit", type=_parse_limit, default=100, metavar="NUMBER", help="default: 100")

@@ -20,7 +20,8 @@ from exports.management import export_command
 from exports.management.export_command import UserCommand, parse_text
 from exports.management.waiting import describe_standing, wait_for_outcome
 from exports.models import Destination, ExportJob
-from exports.queries.outcomes import Outcome
+from exports.queries.outcomes import Outcome, find_standing
+from exports.states import Status
 from exports.support.ids import derive_id
 from exports.support.rounding import describe_rounded
 
@@ -90,6 +91,8 @@ class Command(UserCommand):
             if options["wait"] or options["timeout"] is not None:
                 self._wait(job, options)
             else:
+                if job.status != Status.QUEUED:
+                    self.say(describe_standing(find_standing(job), job))
                 self._print_export(job, as_json=options["json"])
         except ValidationError as error:
             raise CommandError("\n".join(["Nothing was started.", *_list_problems(error.detail)])) from error
@@ -149,7 +152,7 @@ class Command(UserCommand):
         seconds = DEFAULT_TIMEOUT_SECONDS if options["timeout"] is None else options["timeout"]
         standing = wait_for_outcome(job, seconds)
         self._print_export(standing.history.job, as_json=options["json"])
-        self.say(describe_standing(standing))
+        self.say(describe_standing(standing, job))
         if standing.outcome is Outcome.WAITING:
             self.say(GOES_ON)
         if standing.outcome is not Outcome.DELIVERED:
@@ -189,6 +192,7 @@ def _describe_forecast(forecast: Forecast) -> Iterator[str]:
         yield f"{change:>11} {remaining:>16}  {line.label}"
     if forecast.is_rounded:
         yield "Exact counts, and the safety checks that count, need the permission to view contacts."
+    yield from (f"Export {job_id} has the same selection, so its people may get both." for job_id in forecast.repeats)
     yield from (f"It would wait: {reason}" for reason in forecast.holds)
     yield from (f"It would not be sent: {reason}" for reason in forecast.rejections)
 

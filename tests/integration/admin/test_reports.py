@@ -144,6 +144,8 @@ def test_erasure_that_waits_for_a_decision_is_not_finished(partner, local_worker
 
     assert PrivacyRequest.objects.get(id=waiting.id).is_waiting_erasure
     assert list(PrivacyRequest.objects.exclude(finished_at=None)) == [done]
+    rows = read_rows(shop.sign_in_as("Export auditors").get(REQUESTS))
+    assert {row["id"]: row["undecided_matches"] for row in rows} == {str(waiting.id): "1", str(done.id): "0"}
 
 
 def test_full_disk_gives_a_message_and_no_short_file(auditor, tenant, settings):

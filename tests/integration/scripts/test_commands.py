@@ -335,3 +335,12 @@ def test_check_foresees_a_value_that_the_encoding_lacks(partner, local_worker, s
 
     assert Script(shop.destination, stack, spool).call("start_export", "--check").returncode == 4
     assert reload(shop.export()).status == Status.FAILED
+
+
+def test_check_foresees_a_column_without_its_field(script, shop):
+    script.destination = DestinationFactory.create(tenant=shop.tenant, approved=True, terms={"columns": ["points"]})
+
+    done = script.call("start_export", "--check")
+
+    assert done.returncode == 4
+    assert "points" in done.stdout

@@ -198,3 +198,22 @@ def test_guides_cron_job_sends_one_file_a_week(partner, local_worker, stack, spo
 
     assert shop.read_files() == {"contacts-1.csv": b"external_id,email\nann,\n"}
     assert (tmp_path / "export-id").read_text() == f"{ExportJob.objects.get().id}\n"
+
+
+def test_commands_follow_an_export_that_was_run_again(script, shop):
+    terms = ("start_export", "--id=run", "--name=Spring", "--timeout=0")
+    script.call(*terms)
+    cancelled = ExportJob.objects.get()
+    transitions.cancel(cancelled)
+    shop.export(name="Another mailing")
+    assert script.call(*terms).returncode == 4
+    assert "It was cancelled." in script.call(*terms[:-1]).stderr
+
+    again = shop.start_export(name="Spring")
+    assert (script.call(*terms).returncode, script.call("cancel_export", cancelled.id).returncode) == (5, 5)
+
+    shop.worker.run(again)
+    done = script.call(*terms)
+    assert (done.returncode, done.stdout) == (0, f"{again.id}\n")
+    assert script.call("cancel_export", cancelled.id).returncode == 6
+    assert f"Export {again.id} has the same selection" in script.call("start_export", "--check").stdout
