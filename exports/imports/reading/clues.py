@@ -16,16 +16,25 @@ SUMMARY_START: Final = re.compile(
 )
 """Begins a row that describes the file."""
 
-_MAX_LABEL_WORDS: Final = 4
 _MAX_POSTAL_WORDS: Final = 6
 _MAX_SHORT_LENGTH: Final = 100
 _YEAR: Final = re.compile(r"(19|20)\d\d")
-_EMAIL_OR_PHONE: Final = re.compile(rf"\w ?(@|[(\[]at[)\]]) ?\w|(\d[ ()/.-]{{0,3}}){{{PhoneLength.IDENTIFYING:d}}}")
+_DATE: Final = re.compile(
+    r"(?<!\d)((19|20)\d\d[./-][01]?\d[./-][0-3]?\d|[0-3]?\d[./-][0-3]?\d[./-](19|20)\d\d"
+    r"|T?\d\d?:\d\d(:\d\d(\.\d+)?)?( ?[AP]M)?|\b(mon|tues|wednes|thurs|fri|satur|sun)day\b"
+    r"|\b(week|woche) \d\d?(( of |\W{1,3})20\d\d)?|20\d{6}[\d_T-]{0,7}\.(xlsx|csv))(?!\d|\S{0,64}@)",
+    re.IGNORECASE,
+)
+"""A date without separators can be an ID or a phone number, unless it ends the name of a file."""
+_NAMED_DATE: Final = re.compile(r"\b(\d\d?\w{0,2}\W{1,2})?[^\W\d]{3,10}\W{1,2}(\d\d?\w{0,2}\W{1,2})?\d{4}\b(?!@)")
+_EMAIL: Final = re.compile(r"\w ?(@|[(\[]at[)\]]) ?\w")
+_PHONE: Final = re.compile(rf"(\d[ ()/.-]{{0,3}}){{{PhoneLength.IDENTIFYING:d}}}")
 _CODE: Final = re.compile(r"\d{4}|\d\d[ -]\d\d|[^\W\d]-?\d")
 
 
 class Clue(Enum):
-    EMAIL_OR_PHONE = auto()
+    EMAIL = auto()
+    PHONE = auto()
     CODE = auto()
     """Such as a postal code, or an ID that is too long to be mistaken for a count."""
     NAME_OR_STREET = auto()
@@ -44,29 +53,24 @@ def is_date(text: str) -> bool:
     return _YEAR.search(text) is not None and any(normalize_date(text, order) for order in DateOrder)
 
 
-def find_clue(cell: str | float) -> Clue | None:
-    """Return the most telling thing that a cell looks like. A fraction, a date or a sentence looks like none."""
+def drop_dates(cell: str | float) -> str:
+    """Return a cell's words without its dates and times. A fraction has none."""
     if not isinstance(cell, str) or cell.endswith("%"):
-        return None
-    words = cell.split()
-    if len(cell) <= _MAX_SHORT_LENGTH:
-        words = _drop_date(words)
-    text = " ".join(words)
-    if _EMAIL_OR_PHONE.search(text):
-        return Clue.EMAIL_OR_PHONE
+        return ""
+    text = _DATE.sub(" ", cell)
+    text = _NAMED_DATE.sub(lambda found: " " if is_date(found[0]) else found[0], text)
+    return " ".join(text.split())
+
+
+def find_clue(text: str) -> Clue | None:
+    """Return the most telling thing that a result of `drop_dates()` looks like. A sentence looks like none."""
+    for pattern, clue in (_EMAIL, Clue.EMAIL), (_PHONE, Clue.PHONE), (_CODE, Clue.CODE):
+        if pattern.search(text):
+            return clue
+    words = text.split()
     if not words or len(text) > _MAX_SHORT_LENGTH:
         return None
-    if _CODE.search(text):
-        return Clue.CODE
     if len(words) == 1:
         return Clue.NUMBER if any(map(str.isdigit, text)) else Clue.WORD
     is_sentence = len(words) > _MAX_POSTAL_WORDS or words[0].islower() or words[-1].islower()
     return None if is_sentence else Clue.NAME_OR_STREET
-
-
-def _drop_date(words: list[str]) -> list[str]:
-    """Return the label of a cell such as "Last updated: 8 January 2027"."""
-    for count in range(min(len(words), _MAX_LABEL_WORDS + 1)):
-        if is_date(" ".join(words[count:])):
-            return words[:count]
-    return words

@@ -33,6 +33,7 @@ MAX_FOOTER_CELLS: Final = 3
 MAX_GARBLED_ROWS: Final = 1_000
 """How many garbled rows are named. Checking one takes longer than importing it."""
 
+_UNUSED: Final = "the row has only formulas, and identifies nobody"
 _UNDERLINE: Final = re.compile(r"-+")
 _DIGITS: Final = re.compile(r"\d+")
 _PHONE_NUMBER: Final = re.compile(rf"\+?[ ()/.-]*(\d[ ()/.-]*){{{PhoneLength.IDENTIFYING},}}")
@@ -144,10 +145,12 @@ class _Sheet(Table):
         self.reader.identity = self.identity if id_index is None else Identity([id_index])
         point = settings.decimal_separator or "."
         if isinstance(self.reader, WorkbookReader):
-            batches = self.reader.drop_unused(self.batches, log.skip)
+            find_unused = self.reader.find_unused
+            batches = (_drop(each, find_unused(each), lambda line: log.skip(line, _UNUSED)) for each in self.batches)
             for batch in repair.apply(self._drop_footer(batches, id_index or 0, log)):
                 batch.records[:] = [record.replace(DECIMAL_POINT, point) for record in batch.records]
-                yield batch if id_index is None else _reject_zero_ids(batch, self.zero_results[id_index], log)
+                zero_ids = BitMap() if id_index is None else self.zero_results[id_index]
+                yield _drop(batch, zero_ids, lambda line: log.reject(line, ZERO_RESULT, [NO_RESULT]))
         else:
             yield from repair.apply(self._drop_footer(self.batches, id_index or 0, log))
 
@@ -235,11 +238,11 @@ class _Sheet(Table):
         return all(map(str.isdecimal, ids))  # A single word stands out only among numbers.
 
 
-def _reject_zero_ids(batch: Batch, lines: BitMap, log: RowLog) -> Batch:
+def _drop(batch: Batch, lines: BitMap | set[int], report: Callable[[int], None]) -> Batch:
     kept = Batch([], [])
     for line, record in zip(*batch, strict=True):
         if line in lines:
-            log.reject(line, ZERO_RESULT, [NO_RESULT])
+            report(line)
         else:
             kept.lines.append(line)
             kept.records.append(record)

@@ -1,6 +1,7 @@
 """Turns the rows of a workbook into text, and asks about those that it leaves out if they could be someone's."""
 
-from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
+import re
+from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from typing import IO, Any, Final
 
@@ -8,18 +9,25 @@ from pyroaring import BitMap
 
 from exports.contacts.values import NO_RESULT, to_text
 from exports.import_settings import ImportSettings, Question
-from exports.imports.reading.clues import SUMMARY_START, Clue, find_clue
+from exports.imports.reading.aliases import MAIN_ALIASES, count_known_headers
+from exports.imports.reading.clues import SUMMARY_START, Clue, drop_dates, find_clue
 from exports.imports.reading.questions import READ, Answers, QuestionError, make_question
 from exports.imports.reading.readers import DECIMAL_POINT, SEPARATOR, Batch, Reader, Row, batched, run_parser
 from exports.imports.reading.workbooks import SheetRow
 
 ZERO_RESULT: Final = "a formula has the saved result 0; calculate the workbook again, or type the value"
 MAX_SKIPPED_CELLS: Final = 1_000
-"""More cells than these are remembered only as a whole."""
+"""More rows than these are remembered only as a whole."""
 
 _FAILURE: Final = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
 _NOT_FOUND: Final = "#N/A"
 _MAX_SUMMARY_CELLS: Final = 2
+_DIGITS: Final = re.compile(r"\d+")
+_EMAIL_OR_PHONE: Final = frozenset({Clue.EMAIL, Clue.PHONE})
+_IDENTIFYING_HEADERS: Final = frozenset(
+    name for key in ("external_id", "full_name", "family_name", "street", "postal_code") for name in MAIN_ALIASES[key]
+)
+"""The headers of the values that their looks may not give away."""
 
 
 class WorkbookReader(Reader):
@@ -39,17 +47,10 @@ class WorkbookReader(Reader):
         with closing(self._parse("read_sheet", self._settings.sheet)) as messages:
             yield from batched(self._read_rows(messages))
 
-    def drop_unused(self, batches: Iterable[Batch], skip: Callable[[int, str], None]) -> Iterator[Batch]:
-        """Leave out the rows into which formulas were filled down, and nobody has been entered."""
-        for batch in batches:
-            used = Batch([], [])
-            for line, record in zip(*batch, strict=True):
-                if line in self._filled_down and self._lacks_identity(record.split(SEPARATOR)):
-                    skip(line, "the row has only formulas, and identifies nobody")
-                else:
-                    used.lines.append(line)
-                    used.records.append(record)
-            yield used
+    def find_unused(self, batch: Batch) -> set[int]:
+        """Return the lines into which formulas were filled down, and nobody has been entered."""
+        rows = zip(*batch, strict=True)
+        return {line for line, row in rows if line in self._filled_down and self._lacks_identity(row.split(SEPARATOR))}
 
     def ask(self) -> None:
         if self._other_sheets:
@@ -105,7 +106,7 @@ class WorkbookReader(Reader):
         return bool(self.hidden_lines)
 
     def _ask_about_sheets(self) -> None:
-        """Ask about a visible sheet once, and about any sheet whenever it gains a cell that could identify someone."""
+        """Ask about a visible sheet once, and about any sheet whenever it gains a row that could identify someone."""
         answers = self._answers
         with_people, cells = self._search_other_sheets()
         for name, is_visible in self._other_sheets.items():
@@ -129,7 +130,7 @@ class WorkbookReader(Reader):
         raise QuestionError(make_question(Question.OTHER_SHEETS, summary, note))
 
     def _search_other_sheets(self) -> tuple[set[str], set[int]]:
-        """Return the names of the sheets with cells that could identify someone, and the digests of those cells."""
+        """Return the names of the sheets with rows that could identify someone, and the digests of those rows."""
         names = set()
         digests: set[int] = set()
         total = 0
@@ -143,22 +144,41 @@ class WorkbookReader(Reader):
         return names, digests if len(digests) <= MAX_SKIPPED_CELLS else {self._answers.digest(str(total))}
 
     def _find_identifying(self, messages: Iterable[Sequence[Any]]) -> Iterator[tuple[str, str]]:
-        """Yield each such cell with its sheet. A place or a checksum stands for what cannot be read."""
+        """Yield each such row with its sheet. A place or a checksum stands for what cannot be read."""
         sheet = ""
-        clues: set[Clue] = set()
+        columns: set[int] = set()
         for message in messages:
             match message:
                 case ["sheet", sheet]:
-                    clues = set(self.identity.clues)
-                    if not self._other_sheets.get(sheet):  # Choices such as "Do Not Call" look like names.
-                        clues.discard(Clue.NAME_OR_STREET)
+                    columns = set()
                 case ["row", values]:
                     row = SheetRow(*values)
-                    yield from ((sheet, text) for text in _select_cells(row, clues))
-                    if NO_RESULT in row.cells:
+                    texts = {index: text for index, cell in enumerate(row.cells) if (text := drop_dates(cell))}
+                    headers = {i for i, text in texts.items() if count_known_headers([text], _IDENTIFYING_HEADERS)}
+                    if Clue.CODE in self.identity.clues:
+                        columns |= headers
+                    if selected := self._select_cells(sheet, row, texts, columns | headers):
+                        yield sheet, repr(selected)
+                    if row.zeros or NO_RESULT in row.cells:
                         yield sheet, f"{sheet} {row.line}"
                 case ["damaged", checksum]:
                     yield sheet, f"{sheet} {checksum}"
+
+    def _select_cells(self, sheet: str, row: SheetRow, texts: dict[int, str], columns: Collection[int]) -> list[str]:
+        """Return what tells a row's person from others, if it may have one. Any text in `columns` identifies."""
+        wanted = set(self.identity.clues)
+        if not self._other_sheets.get(sheet):  # Choices such as "Do Not Call" look like names.
+            wanted.discard(Clue.NAME_OR_STREET)
+        clues = {index: find_clue(text) for index, text in texts.items()}
+        for index in _find_totals(row, texts):
+            if index not in columns and clues[index] not in _EMAIL_OR_PHONE:
+                del clues[index]
+        found = [index for index, clue in clues.items() if clue in wanted or index in columns]
+        if not found or Clue.NAME_OR_STREET not in self.identity.clues:
+            return [texts[index] for index in found]
+        # Neighbours share parts of an address. Without a postal code, a number is a count rather than a house's.
+        has_code = not {Clue.CODE, Clue.PHONE}.isdisjoint(clues.values())
+        return [texts[index] if has_code or index in found else _DIGITS.sub("", texts[index]) for index in clues]
 
 
 def _list_filled(row: SheetRow) -> dict[int, str | float]:
@@ -168,18 +188,19 @@ def _list_filled(row: SheetRow) -> dict[int, str | float]:
 def _is_filled_down(row: SheetRow) -> bool:
     """Return whether a row has nothing but the results of formulas, and no email address or phone number."""
     filled = _list_filled(row)
-    return filled.keys() <= set(row.formulas) and Clue.EMAIL_OR_PHONE not in map(find_clue, filled.values())
+    clues = map(find_clue, map(drop_dates, filled.values()))
+    return filled.keys() <= set(row.formulas) and _EMAIL_OR_PHONE.isdisjoint(clues)
 
 
-def _select_cells(row: SheetRow, clues: set[Clue]) -> Iterator[str]:
-    """Yield the cells that have one of `clues`. A total changes with every file, and may look like an ID."""
-    filled = _list_filled(row)
-    is_summary = 0 < len(filled) <= _MAX_SUMMARY_CELLS and SUMMARY_START.match(str(filled[min(filled)]))
-    for index, cell in filled.items():
-        clue = find_clue(cell)
-        may_be_total = is_summary or index in row.formulas
-        if clue is Clue.EMAIL_OR_PHONE or (clue in clues and not may_be_total):
-            yield str(cell)
+def _find_totals(row: SheetRow, texts: Mapping[int, str]) -> list[int]:
+    """Return the cells of a summary, or the numbers calculated for a typed label. They change with every file."""
+    if not texts:
+        return []
+    label, *values = texts
+    if len(texts) <= _MAX_SUMMARY_CELLS and SUMMARY_START.match(texts[label]):
+        return [label, *values]
+    is_label = label not in row.formulas and not _DIGITS.search(texts[label])
+    return values if is_label and all(index in row.formulas and texts[index].isdecimal() for index in values) else []
 
 
 def _format_cell(cell: object) -> str:

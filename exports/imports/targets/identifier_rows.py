@@ -29,7 +29,7 @@ from exports.imports.checking.lost_rows import check_lost_rows
 from exports.imports.feeds.filters import choose_filter
 from exports.imports.feeds.matching import FeedMatch
 from exports.imports.reading.aliases import MAIN_HEADERS, count_known_headers, simplify
-from exports.imports.reading.clues import Clue, Identity, find_clue
+from exports.imports.reading.clues import Clue, Identity, drop_dates, find_clue
 from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.phone_columns import (
     AREA_CODE,
@@ -203,7 +203,7 @@ class IdentifierImporter(Importer):
             if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
             if zeros := [(part, lines) for index, part in keys.items() if (lines := table.zero_results.get(index))]:
-                batch = _keep_calculated(batch, zeros, report, is_list=is_list)
+                batch = _keep_calculated(batch, zeros, report)
             batch = _keep_literal(batch, report, is_list=is_list)
             if len(indexes_by_part["phone"]) > 1:
                 self._check_each_phone(batch, report)
@@ -255,7 +255,7 @@ class IdentifierImporter(Importer):
     def _check_each_phone(self, batch: list[tuple[int, Subject]], report: Report) -> None:
         """Report an invalid number beside a valid one, which may come from a column that was guessed wrongly."""
         for line, row in batch:
-            cells = [cell for cell in row.phone.split(_CELL_SEPARATOR) if any(map(str.isdigit, cell))]
+            cells = [cell for cell in row.phone.split(_CELL_SEPARATOR) if keep_digits(cell).strip("0")]
             if len(cells) <= 1:
                 continue
             found = [find_phones(cell, row.country) for cell in cells]
@@ -509,26 +509,31 @@ def _read_column(rows: Sequence[list[str]], index: int) -> list[str]:
 
 def _list_clues(table: Table, parts: Mapping[int, str], *, is_list: bool) -> set[Clue]:
     """Return the looks of the cells that could identify someone for a file that has `parts`, by their columns."""
-    clues = {Clue.EMAIL_OR_PHONE}
+    clues = {Clue.EMAIL} if is_list and "email" in parts.values() else {Clue.EMAIL, Clue.PHONE}
     if not is_list or "street" in parts.values():  # Someone can object by other details than the file has.
         clues |= {Clue.CODE, Clue.NAME_OR_STREET}
     for index, part in parts.items():
         if part == "external_id":
-            clues |= {Clue.CODE, Clue.NUMBER, *filter(None, (find_clue(row[index]) for row in table.sample))}
+            clues |= {
+                Clue.CODE,
+                Clue.NUMBER,
+                *filter(None, (find_clue(drop_dates(row[index])) for row in table.sample)),
+            }
     return clues
 
 
 def _keep_calculated(
-    batch: list[tuple[int, Subject]], zeros: Sequence[tuple[str, BitMap]], report: Report, *, is_list: bool
+    batch: list[tuple[int, Subject]], zeros: Sequence[tuple[str, BitMap]], report: Report
 ) -> list[tuple[int, Subject]]:
     """Reject the rows that depend on a formula with the result 0, which a program saves if it does not calculate.
 
-    `zeros` has the part and the lines of each such column. The rest of an objection's row can still find its person.
+    `zeros` has the part and the lines of each such column. A lookup of an empty cell gives 0 too, so a row is kept
+    if the rest of it finds its person.
     """
     kept = []
     for line, row in batch:
         parts = {part for part, lines in zeros if line in lines}
-        if not parts or (not is_list and _identifies_without(row, parts)):
+        if not parts or _identifies_without(row, parts):
             kept.append((line, row))
         else:
             report.reject(line, ZERO_RESULT, [NO_RESULT])

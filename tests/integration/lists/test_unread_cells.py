@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.fields import add_field, mark_opt_out
-from exports.models import ContactImport, Sync, Tenant
+from exports.models import ContactImport, IdentifierList, Sync, Tenant
 from exports.purposes import ALL_PURPOSES
 from tests.support.console.pages import sign_in_with_all_roles, submit_form, text_of
 from tests.support.constants import ALIASES
@@ -41,6 +41,7 @@ EMAILS = [["Email", "Reason"], ["ann@example.org", "Asked"]]
 IDS = [["external_id", "Reason"], ["1001", "Asked"]]
 ADDRESSES = [["Name", "Street", "Postal code"], ["Eva Ernst", "Weg 1", "10117"]]
 NOTE = ["Ask Dora before you change this file"]
+DORA: list[str | float] = ["Dora", "Lang", "Ringstraße", 7, 10115]
 CHOICES = [["Asked", "Do Not Call"], ["Moved", "1 - High"], ["Email", "30 days"]]
 
 
@@ -95,7 +96,7 @@ def add_strangers(rows: Rows) -> Rows:
     ("kind", "rows"),
     [
         ("email", [*EMAILS, [Formula(), "Asked"]]),
-        ("email", [["Email", "Email home"], ["ann@example.org"], ["bo@example.org", Formula()]]),
+        ("email", [["Email", "Email home"], ["ann@example.org"], ["none", Formula()]]),
         ("phone", [["Phone"], ["+49 30 9999901"], [Formula()]]),
         ("id", [*IDS, [Formula()]]),
         ("name_postal", [*ADDRESSES, ["Bob Öst", "Ring 2", Formula()]]),
@@ -110,6 +111,7 @@ def test_identifier_with_the_result_zero_waits_each_time(tenant: Tenant, kind: s
 
     assert "Rows that cannot be used: 1 (line 3)." in run(tenant, kind, content)
     assert "a formula has the saved result 0" in str(ContactImport.objects.latest("created_at").problems)
+    assert [each.size for each in IdentifierList.objects.all()] == ([] if kind == OBJECTIONS else [1])
 
 
 def test_number_with_the_result_zero_holds_exports_until_it_is_calculated(centre: CallCentre) -> None:
@@ -128,9 +130,17 @@ def test_number_with_the_result_zero_holds_exports_until_it_is_calculated(centre
     assert centre.receive_where(not_on("Stop")) == ["ann", "cy"]
 
 
+def test_zero_beside_a_valid_number_keeps_its_person_from_the_partner(centre: CallCentre) -> None:
+    rows: Rows = [["Phone", "Mobile"], [PEOPLE["bob"]["phone"], Formula()], [Formula(), PEOPLE["cy"]["phone"]]]
+
+    assert run(centre.tenant, "phone", write(rows)) == ""
+    assert centre.receive_where(not_on("Stop")) == ["ann"]
+
+
 @pytest.mark.parametrize(
     ("kind", "rows"),
     [
+        ("email", [["Email", "Email home"], ["ann@example.org"], ["bo@example.org", Formula()]]),
         ("id", [*IDS, [0, "Typed"], ["1002", Formula()]]),
         ("name_postal", [[*ADDRESSES[0], "Address line 2"], [*ADDRESSES[1], Formula()]]),
         (OBJECTIONS, [["Email", "Phone", "Name"], ["ann@example.org", Formula(), Formula()]]),
@@ -217,6 +227,44 @@ def test_person_who_is_added_to_a_skipped_sheet_is_asked_about(
     assert run(tenant, kind, content) == ""
 
 
+@pytest.mark.parametrize(
+    ("kind", "rows", "hidden"),
+    [
+        ("id", IDS, [[Formula(4711)]]),
+        (OBJECTIONS, EMAILS, [["Asked", Formula("K-4712")]]),
+        ("name_postal", ADDRESSES, [[Formula("Cem Yilmaz"), Formula("Ring 2"), Formula(10115)]]),
+        ("email", EMAILS, [[Formula()]]),
+        (OBJECTIONS, EMAILS, [["external_id"], [998]]),
+    ],
+)
+def test_hidden_sheet_with_a_person_is_not_left_out_unasked(
+    tenant: Tenant, kind: str, rows: Rows, hidden: Rows
+) -> None:
+    assert "also has “Choices”" in run(tenant, kind, write(rows, hidden=hidden), "--confirm")
+    assert not IdentifierList.objects.filter(size__gt=0).exists()
+
+
+@pytest.mark.parametrize(
+    ("kind", "rows", "known", "added"),
+    [
+        ("name_postal", ADDRESSES, [DORA], ["Cem", "Yilmaz", "Hauptstraße", 2, 10115]),
+        (OBJECTIONS, EMAILS, [DORA], ["Dora", "Lang", "Ringstraße", 9, 10115]),
+        (OBJECTIONS, EMAILS, [NOTE], [f"{NOTE[0]}. {NOTE[0]}. Cem Yilmaz, Ring 2, 10115 Berlin, wants no letters."]),
+        (OBJECTIONS, EMAILS, [["Reason", "external_id"], ["Asked", 998]], ["Asked", Formula(999)]),
+    ],
+)
+def test_new_row_on_a_skipped_sheet_is_asked_about_once(
+    tenant: Tenant, kind: str, rows: Rows, known: Rows, added: list
+) -> None:
+    run(tenant, kind, write(rows, visible=known), SKIP)
+    content = write(rows, visible=[*known, added])
+
+    assert "have been added or changed" in run(tenant, kind, content, "--confirm")
+
+    run(tenant, kind, content, SKIP)
+    assert run(tenant, kind, content) == ""
+
+
 def test_formula_without_a_result_on_a_skipped_sheet_is_asked_about(tenant: Tenant) -> None:
     run(tenant, "email", write(EMAILS, visible=[NOTE]), SKIP)
 
@@ -227,7 +275,16 @@ def test_formula_without_a_result_on_a_skipped_sheet_is_asked_about(tenant: Tena
 def test_skipped_sheet_can_change_without_gaining_a_person(tenant: Tenant, kind: str, rows: Rows) -> None:
     def summarize(day: int) -> Rows:
         totals = [["Total", 4000 + day], ["Entries", Formula(5000 + day)], ["Share", day / 7]]
-        return [[f"Last updated: {day} January 2027"], [f"2027-01-0{day} 14:05"], *totals, ["dora@example.org"]]
+        dates = [
+            f"Last updated: {day} January 2027",
+            f"2027-01-0{day} 14:05",
+            f"Saved on 2027-01-0{day} by Dora",
+            f"Period: 0{day}.01.2027 - 0{day + 1}.01.2027",
+            f"stop_2027010{day}.xlsx",
+            f"Week {day} of 2027",
+        ]
+        counts = {"email": [["Batch", 70000000 + day]], OBJECTIONS: [["Do Not Call", day]]}.get(kind, [])
+        return [*([text] for text in dates), *totals, *counts, ["dora@example.org", dates[1]]]
 
     run(tenant, kind, write(rows, visible=[NOTE, ["bo@example.org"], *summarize(1)]), SKIP)
 
