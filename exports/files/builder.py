@@ -63,12 +63,20 @@ SETTINGS: Final = {
     "lock_timeout": "5min",
     # A build may read the whole table.
     "enable_seqscan": "on",
-    # Parallel workers would sort before sending the first row, on processors that other exports need.
+    # Each parallel worker would take the large memory of a join or a comparison again.
     "max_parallel_workers_per_gather": "0",
     # The contact number at the start of each row must have a fixed width.
     "bytea_output": "hex",
 }
 """PostgreSQL settings for the build's transaction."""
+
+_WITH_WORKER: Final = {
+    # Only one, because the session alone formats the rows, and other exports need the processors.
+    "max_parallel_workers_per_gather": "1",
+    # The planner underrates the work on a row's cells, and so would never pass all rows between two processes.
+    "parallel_tuple_cost": "0",
+}
+"""Lets PostgreSQL read a large table in two processes, which share the snapshot and end with the statement."""
 
 # The lock precedes the snapshot: a table that is rewritten while the build waits would appear empty.
 _TRANSACTION: Final = sql.SQL("""
@@ -155,7 +163,7 @@ def build(
             depends_on_fields = contract.filters or contract.purposes or contract.order or repairs
             fields = tuple(execute(_FIELDS, {"tenant_id": tenant_id})) if depends_on_fields else ()
             queries = _get_cached_queries(tenant_id, contract, day, contract_id, today, fields)
-            statements = _compose_full_build(queries, SETTINGS, attempt_id)
+            statements = _compose_full_build(queries, SETTINGS | _WITH_WORKER, attempt_id)
 
         copy.check_stop()
         with create_file(job_id, attempt_id) as stream, _borrow_connection() as connection:
@@ -200,7 +208,7 @@ def _choose_settings(query: ContactQuery) -> dict[str, str]:
     if query.compares_contacts:
         return SETTINGS | LARGE_MEMORY
     if not query.list_conditions:
-        return SETTINGS
+        return SETTINGS | _WITH_WORKER
     if query.numbers is not None or query.contract.order:
         return SETTINGS | LARGE_MEMORY
     # The planner assumes that a list removes most contacts, and would sort the rest on disk.

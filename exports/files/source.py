@@ -55,8 +55,11 @@ from exports.models import ContactField, IdentifierList
 from exports.purposes import read_purposes
 from exports.sql import execute
 
-SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant}, {purposes}::text[])")
-"""An SQL query that returns the primary keys of the contacts that privacy requests leave out for some purposes."""
+SUPPRESSED: Final = sql.SQL("SELECT * FROM exports_suppressed_contacts({tenant}, {purposes}::text[])")
+"""An SQL query that returns the primary keys of the contacts that privacy requests leave out for some purposes.
+
+Without FROM, PostgreSQL before version 17 would not use a parallel worker for the query around it.
+"""
 
 FLAG_DIGEST: Final = sql.SQL("sum(hashint8(id)) FILTER (WHERE {})")
 """An aggregate for a value of `BuildCounts.flag_digests`."""

@@ -3,7 +3,7 @@
 -- Role: the caller's.
 -- Returns: their IDs. A contact appears once for each request that leaves it out.
 CREATE OR REPLACE FUNCTION exports_suppressed_contacts(tenant uuid, contract_purposes text[]) RETURNS SETOF bigint
-LANGUAGE plpgsql STABLE AS $$
+LANGUAGE plpgsql STABLE PARALLEL SAFE AS $$
 BEGIN
     RETURN QUERY
     SELECT l.contact_id FROM public.privacy_requests r JOIN public.privacy_links l ON l.request_id = r.id

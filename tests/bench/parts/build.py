@@ -20,7 +20,7 @@ from tests.bench.results import Figure, compare, get_peak_memory, measure_second
 from tests.support.contracts import make_contract
 from tests.support.roles import run_as
 
-MIN_SPEED_OF_PSQL = 0.9
+MIN_SPEED_OF_PSQL = 1
 MAX_FORMATTING_RATIO = 1.3
 MAX_MEMORY_GROWTH = 1.05
 MAX_MAILING_RATIO = 3
@@ -79,7 +79,9 @@ def _time_psql(bench: Bench, tenant_id: UUID) -> float:
     query = ContactQuery.load(tenant_id, make_contract(columns=HEADER))
     statement = compose_copy(query.select_rows(), query.contract).as_string().replace("\n", " ")
     copy = statement.replace("COPY", r"\copy", 1).replace("TO STDOUT", f"TO '{target}'")
-    command = [find_postgres_client("psql"), "-X", "-q", "-c", "SET statement_timeout = 0", "-c", copy]
+    # The parallel plan that the role's settings would give it is slower on two processors.
+    settings = "SET statement_timeout = 0; SET max_parallel_workers_per_gather = 0"
+    command = [find_postgres_client("psql"), "-X", "-q", "-c", settings, "-c", copy]
     seconds = measure_seconds(run_program, command, **get_libpq_environment(bench.url("exports_worker")))
     target.unlink()
     return seconds

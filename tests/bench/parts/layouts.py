@@ -96,10 +96,12 @@ def get_cpu_seconds(function: Callable[..., None], *arguments: object) -> float:
     with role("worker"):
         ((pid,),) = execute("SELECT pg_backend_pid()")
         session = psutil.Process(pid)
+        postmaster = psutil.Process(session.ppid())
 
         def read() -> float:
             used = session.cpu_times()
-            return time.process_time() + used.user + used.system
+            ended = postmaster.cpu_times()  # includes the build's parallel workers
+            return time.process_time() + used.user + used.system + ended.children_user + ended.children_system
 
         start = read()
         function(*arguments)
