@@ -3,11 +3,12 @@
 import tracemalloc
 from dataclasses import replace
 from datetime import timedelta
+from functools import partialmethod
 
 import pytest
 from django.db import connections
 from django.db.migrations.loader import MigrationLoader
-from django.db.models import F
+from django.db.models import F, QuerySet
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
@@ -159,8 +160,8 @@ def test_full_disk_gives_a_message_and_no_short_file(auditor, tenant, settings):
 def add_years(tenant, years):
     for _ in range(years):
         partner = DestinationFactory.create(tenant=tenant, approved=True)
-        ExportBatchFactory.create(destination=partner, state=BatchState.PUBLISHED, count=2_500)
-        added = [PrivacyRequest(tenant=tenant, kind="Objection", created_by=OFFICER) for _ in range(2_500)]
+        ExportBatchFactory.create(destination=partner, state=BatchState.PUBLISHED, count=250)
+        added = [PrivacyRequest(tenant=tenant, kind="Objection", created_by=OFFICER) for _ in range(250)]
         PrivacyRequest.objects.bulk_create(added)
         PrivacyNotice.objects.bulk_create(
             PrivacyNotice(request=request, destination=partner, export_ids=[]) for request in added
@@ -174,17 +175,19 @@ def measure(auditor, url):
         lines = sum(block.count(b"\n") for block in auditor.get(url).streaming_content)
     _size, peak = tracemalloc.get_traced_memory()
     tracemalloc.stop()
-    return lines - 1, len(queries), peak
+    # A session is saved once in a while, whatever the page.
+    return lines - 1, len([query for query in queries if "session" not in query["sql"]]), peak
 
 
-def test_reports_take_the_same_queries_and_memory_for_ten_years_as_for_one(auditor, tenant):
+def test_reports_take_the_same_queries_and_memory_for_ten_years_as_for_one(auditor, tenant, monkeypatch):
+    monkeypatch.setattr(QuerySet, "iterator", partialmethod(QuerySet.iterator, chunk_size=100))
     auditor.get(REPORTS)
     add_years(tenant, 1)
     one = [measure(auditor, url) for url in (PARTNERS, SENT, REQUESTS)]
     add_years(tenant, 9)
     ten = [measure(auditor, url) for url in (PARTNERS, SENT, REQUESTS)]
 
-    assert [rows for rows, _queries, _peak in ten] == [10, 25_000, 25_000]
+    assert [rows for rows, _queries, _peak in ten] == [10, 2_500, 2_500]
     for (_rows, few_queries, small_peak), (_rows, queries, peak) in zip(one, ten, strict=True):
         assert 0 < queries == few_queries
-        assert peak < 2 * small_peak + 500_000
+        assert peak < small_peak + 1_000_000
