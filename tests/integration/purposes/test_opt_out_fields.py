@@ -152,7 +152,7 @@ def test_import_that_would_undo_many_opt_outs_waits_and_names_the_partners(club)
         import_text(club.tenant, file)
 
     (risk,) = ContactImport.objects.get().risks
-    assert "The contracts with calls, mailing depend on" in str(risk)
+    assert "They could then be sent to calls and mailing." in str(risk)
 
 
 def test_file_is_held_if_a_field_leaves_out_far_fewer_than_before(club):
