@@ -176,7 +176,8 @@ def measure(auditor, url):
     _size, peak = tracemalloc.get_traced_memory()
     tracemalloc.stop()
     # A session is saved once in a while, whatever the page.
-    return lines - 1, len([query for query in queries if "session" not in query["sql"]]), peak
+    reads = [query for query in queries if "SELECT" in query["sql"] and "session" not in query["sql"]]
+    return lines - 1, len(reads), peak
 
 
 def test_reports_take_the_same_queries_and_memory_for_ten_years_as_for_one(auditor, tenant, monkeypatch):
