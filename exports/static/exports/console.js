@@ -45,8 +45,9 @@
     }
 
     async function loadText(element) {
-        const response = await fetchInBackground(element.dataset.load).catch(() => null);
-        if (response?.ok) element.textContent = await response.text();
+        const read = (response) => response.ok ? response.text() : null;
+        const text = await fetchInBackground(element.dataset.load).then(read).catch(() => null);
+        if (text !== null) element.textContent = text;
     }
 
     function announce(text) {

@@ -224,6 +224,17 @@ def test_hidden_tab_refreshes_only_when_it_is_shown_again(operator: BrowserTab, 
     assert page.evaluate("sent") == 1
 
 
+def test_count_whose_response_breaks_off_stays_empty(operator: BrowserTab) -> None:
+    body = "new ReadableStream({ pull: (stream) => { stream.error(new Error('cut')); window.isCut = true; } })"
+    operator.page.add_init_script(f"fetch = async () => new Response({body})")
+
+    page = operator.open(LIST)
+
+    assert page.evaluate("isCut")
+    expect(page.locator("[data-load]")).to_be_empty()
+    assert operator.errors == []
+
+
 def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, destination: Destination) -> None:
     for _ in range(14):
         ExportFactory.create(destination=destination)
