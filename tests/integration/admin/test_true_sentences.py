@@ -36,7 +36,7 @@ def test_next_export_is_due_only_once_its_start_time_has_come(
 
     banner = fetch_banner(user, mistake)
 
-    assert ("before the next run" in banner, "already due" in banner) == (is_delayed, not is_delayed)
+    assert ("before the next run" in banner, "at any moment" in banner) == (is_delayed, not is_delayed)
 
 
 def test_export_whose_selection_has_grown_is_not_said_to_have_the_same_people(
