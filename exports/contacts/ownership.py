@@ -1,6 +1,6 @@
-"""Reads from a new field's label whether its values are about someone other than the contact.
+"""Records whether a field's values are about someone other than the contact.
 
-The result only starts `ContactField.is_someone_elses`, which the field's page changes.
+A new field's label only starts `ContactField.is_someone_elses`, which the field's page changes.
 """
 
 import re
@@ -8,6 +8,8 @@ from typing import Final
 
 from exports.choices import FieldType
 from exports.contacts.normalization import fold
+from exports.models import ContactField
+from exports.sql import execute
 
 _PERSON: Final = re.compile(
     r"\b(spous\w*|husband|wife|guardian|kin|assistant|emergency contact|ehe(partner|gatt|frau|mann)\w*"
@@ -25,6 +27,17 @@ _DETAIL: Final = re.compile(
     r"|address|tel|(tele)?phone|mobile|cell|number|no|birth\w*|date|dob|relationship|nom|prenom|nombre|nome|naam"
 )
 _CAMEL_CASE: Final = re.compile(r"(?<=[a-z])(?=[A-Z])")
+# `# 4` is `mark_someone_elses()`. A confirmed contact is exempt, so that imports still recognize an erased person.
+_MARK_DELETED: Final = """
+WITH marked AS (
+    UPDATE contacts SET mention_hashes = ARRAY(
+        SELECT unnest(mention_hashes)
+        UNION SELECT unnest(CASE WHEN %(is_phone)s THEN phone_hashes ELSE email_hashes END) # 4 ORDER BY 1)
+    WHERE tenant_id = %(tenant_id)s AND external_id IS NULL
+      AND NOT EXISTS (SELECT FROM privacy_links WHERE contact_id = contacts.id AND state = 'Confirmed')
+    RETURNING id, exports_lookup_hashes(contacts) AS hashes)
+UPDATE contact_lookups SET hashes = marked.hashes FROM marked WHERE contact_id = marked.id
+"""
 
 
 def names_someone_else(label: str, field_type: str) -> bool:
@@ -35,3 +48,11 @@ def names_someone_else(label: str, field_type: str) -> bool:
     other_words = [word for word in words if not _MAYBE_PERSON.fullmatch(word)]
     is_detail = field_type in {FieldType.TEXT, FieldType.DATE} and all(map(_DETAIL.fullmatch, other_words))
     return other_words != words and (is_detail or field_type in {FieldType.EMAIL, FieldType.PHONE})
+
+
+def mark_deleted_contacts(field: ContactField) -> None:
+    """Treat deleted contacts' phone numbers or email addresses, whichever `field` holds, as someone else's.
+
+    Their values are gone, so any of those may have been in the field.
+    """
+    execute(_MARK_DELETED, {"tenant_id": field.tenant_id, "is_phone": field.type == FieldType.PHONE})

@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from exports.admin.base.formats import render_csv
 from exports.contacts.fields import get_fields
-from exports.models import Tenant
+from exports.models import Contact, Tenant
 from exports.privacy.disclosures import Disclosure
 from exports.privacy.personal_data import PersonalData
 from exports.purposes import describe_purposes
@@ -57,15 +57,21 @@ def _get_badge(disclosure: Disclosure) -> tuple[str, str]:
     return BADGES[disclosure.export.status]
 
 
-def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> dict[str, Any]:
-    """Return the context of the template admin/exports/privacy/disclosures.html."""
+def get_disclosure_context(
+    tenant_id: UUID, disclosures: Sequence[Disclosure], candidates: Sequence[Contact] = ()
+) -> dict[str, Any]:
+    """Return the context of the template admin/exports/privacy/disclosures.html.
+
+    The `candidates` may be different people, so each export names those that it contained.
+    """
     counts: Counter[UUID] = Counter()
     rows = []
     for disclosure in disclosures:
         counts[disclosure.export.destination_id] += 1
         if counts[disclosure.export.destination_id] <= MAX_SHOWN:
             label, tone = _get_badge(disclosure)
-            rows.append((disclosure, label, tone, _describe_purposes(disclosure)))
+            contained = [contact for contact in candidates if contact.id in disclosure.contact_ids]
+            rows.append((disclosure, label, tone, _describe_purposes(disclosure), contained))
     return {
         "disclosures": rows,
         "has_older_disclosures": len(disclosures) > len(rows),

@@ -271,7 +271,8 @@ class SearchView(FormPage[Any]):
             rows = describe_matches(fields, findings.matches)
             disclosures = find_disclosures(tenant.id, findings.numbers, max_per_partner=MAX_LOADED)
             section = {"findings": findings, "rows": rows, **_describe_download(fields, findings.matches)}
-            sections.append(section | get_disclosure_context(tenant.id, disclosures))
+            candidates = [match.contact for match in findings.matches]
+            sections.append(section | get_disclosure_context(tenant.id, disclosures, candidates))
             earlier_requests += findings.earlier
 
         matched_tenants = [findings.key for findings in found if findings.matches]

@@ -17,6 +17,7 @@ from exports.choices import FieldRole, FieldType, Operator
 from exports.contacts.conditions import Stored, list_field_keys, read_stored, rewrite_stored
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, validate_key
 from exports.contacts.locks import lock_fields, lock_links
+from exports.contacts.ownership import mark_deleted_contacts
 from exports.contacts.store import BATCH_SIZE
 from exports.import_settings import ImportSettings
 from exports.imports.mapping.field_uses import group_field_uses
@@ -202,6 +203,8 @@ def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
     elif settings.field_is_someone_elses is not None:
         field.is_someone_elses = settings.field_is_someone_elses
         field.save(update_fields=["is_someone_elses"])
+        if field.is_someone_elses:
+            mark_deleted_contacts(field)
     elif not settings.deletes_field:
         field.type = settings.field_types[field.key]
         field.currency = settings.currency if field.type == FieldType.NUMBER else ""

@@ -5,6 +5,7 @@ from importlib import import_module
 import pytest
 from django.apps import apps
 
+from exports.contacts.store import delete_contacts
 from exports.models import AuditEntry, Contact, ContactField
 from tests.support.console.pages import fields_of, search_and_submit, submit_form, text_of
 from tests.support.constants import ALIASES
@@ -128,6 +129,26 @@ def test_page_of_a_field_changes_whose_it_is(shop):
     record_over_rest(shop, "Erasure", email="bo@example.org")
     assert list_stored() == {"ann", "bo"}
     assert "Her son" not in post(shop, PATH, external_id="ann").text
+
+
+@pytest.mark.parametrize(("key", "details"), [("spouse_phone", SPOUSE), ("email", OWN_EMAIL)])
+def test_mark_of_a_field_also_protects_a_contact_that_is_already_deleted(shop, key, details):
+    mark(shop, key, is_someone_elses=False)
+    delete_contacts(shop.tenant.id, [Contact.objects.get(external_id="ann").id])
+
+    mark(shop, key, is_someone_elses=True)
+
+    assert list_states(shop, record_over_rest(shop, **details)) == ["Linked"]
+    assert list_states(shop, record_over_rest(shop, external_id="ann")) == ["Confirmed"]
+
+
+def test_search_says_which_match_each_file_contained(shop):
+    receive(shop)
+    update(shop, "ID,First name,Last name,Landline", "max,Max,Adler,+44 7400 123456")
+
+    page = text_of(shop.sign_in_as("Privacy officers").post(SEARCH, SPOUSE))
+
+    assert ("Contains ann" in page, "Contains max" in page) == (True, False)
 
 
 def test_name_by_which_she_is_confirmed_cannot_be_someone_elses(shop):
