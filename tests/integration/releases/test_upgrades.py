@@ -42,16 +42,19 @@ from exports.models import (
     ExportAttemptEvent,
     ExportJob,
     Hold,
+    Link,
     Subscription,
     Tenant,
 )
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import update_defaults
+from exports.privacy.subjects import Subject, search_person
 from exports.states import EventKind, Status
 from tests.support.audit import find_violations
 from tests.support.background import run_job
 from tests.support.console.pages import list_export_ids, sign_in_with_all_roles, signed_in, text_of
 from tests.support.constants import ALIASES
+from tests.support.contacts import import_text
 from tests.support.database.scratch import manage
 from tests.support.downloads import file_url, read_body
 from tests.support.factories import (
@@ -65,7 +68,7 @@ from tests.support.installation import run_python
 from tests.support.recovery import recover
 from tests.support.releases import dumps
 from tests.support.releases.sample import create_sample
-from tests.support.roles import run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -136,13 +139,17 @@ def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
         for job in ExportJob.objects.exclude(destination__name="Archive"):
             worker.run(job)  # Only the queued exports may react to their wake-ups.
         worker.join_threads()
-        assert list(Hold.objects.filter(ended_at=None).values_list("reason")) == []
+        holds = Hold.objects.filter(ended_at=None).exclude(job_id__in=Link.objects.values("job_id"))
+        assert list(holds.values_list("reason")) == []
         assert sorted(file.read_text() for file in account.directory.iterdir()) == EXPECTED_FILES
         stored, queued = ExportJob.objects.filter(destination__name="Shop").order_by("created_at")
         assert queued.status == Status.COMPLETED
         download = signed_in(User.objects.get(username="olga")).post(file_url(stored))
         assert read_body(download) == EXPECTED_DOWNLOAD
         assert not ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
+        if int(dump.name.partition(".")[0]) >= 4:
+            _check_link_and_campaign()
+            _check_reports_and_former_details()
         assert find_violations() == []
 
 
@@ -166,6 +173,23 @@ def _check_pages() -> None:
     client = sign_in_with_all_roles(Tenant.objects.get())
     for job in ExportJob.objects.order_by("status", "created_at").distinct("status"):
         assert client.get(reverse("admin:exports_exportjob_change", args=[job.id])).status_code == 200
+
+
+def _check_link_and_campaign() -> None:
+    link = Link.objects.get()
+    assert link.job.status == Status.QUEUED
+    assert "Spring appeal" in text_of(RoleClient().get(link.path))
+    client = sign_in_with_all_roles(Tenant.objects.get())
+    page = text_of(client.get(reverse("admin:exports_exportjob_change", args=[link.job_id])))
+    assert [text for text in ("Waiting to be collected", "Printer", "90 days", "500") if text not in page] == []
+
+
+def _check_reports_and_former_details() -> None:
+    tenant = Tenant.objects.get()
+    import_text(tenant, "id,Do not contact\neve,no\n", "--feed", "Shop", "--confirm")
+    assert Contact.objects.get(external_id="eve").values["do_not_contact"] == "yes"
+    matches, _requests = search_person(tenant.id, Subject(phone="+49 30 7654321"))
+    assert [match.contact.external_id for match in matches] == ["eve"]
 
 
 def _check_that_the_past_is_not_reported() -> None:

@@ -7,11 +7,12 @@ from datetime import UTC, datetime
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
-from exports.models import ClientScope, Destination, ExportJob, StoredFile
+from exports.models import ClientScope, Destination, ExportJob, Hold, Link, StoredFile
 from exports.states import Status
 from tests.support import transitions
 from tests.support.contacts import import_text
 from tests.support.factories import (
+    ApiTestClient,
     ApiTestClientFactory,
     ContractDraftFactory,
     DestinationFactory,
@@ -23,7 +24,7 @@ from tests.support.factories import (
 )
 from tests.support.lists import not_on
 from tests.support.privacy import process_requests, suppress
-from tests.support.queries import reload
+from tests.support.queries import get_export, reload
 from tests.support.valid_histories import HISTORIES
 from tests.support.worker import LocalWorker
 
@@ -38,13 +39,20 @@ eve,eve@example.org,,DE,Berlin
 
 TERMS = {"columns": ["external_id", "email"], "keep_days": 36_500}
 """With the longest retention period, the audit finds nothing overdue however old a dump is."""
+NEVER = datetime(2200, 1, 1, tzinfo=UTC)
 
 
 def create_sample(account: PartnerAccount, worker: LocalWorker) -> None:
-    """Create the sample: Eve objects, Cy is on a do-not-call list, and Bob's address changes after one delivery."""
+    """Create the sample.
+
+    Eve opts out on the web, drops her number and objects. Cy is on a do-not-call list. Bob's address changes after one
+    delivery. An agency has not collected its campaign yet.
+    """
     tenant = TenantFactory.create(slug="sample")
     UserFactory.create(username="olga", tenants=[tenant], role="Downloaders")
     import_text(tenant, CONTACTS)
+    import_text(tenant, "id,phone,Do not contact\neve,+49 30 7654321,yes\n", "--feed", "Web form", "--add-fields")
+    save_contacts(tenant.id, {"eve": {"phone": ""}})
     ListFactory.create(tenant=tenant, name="Do not call", content="phone\n+49 30 1234567\n")
     suppress(tenant, email="eve@example.org")
     process_requests()
@@ -61,7 +69,7 @@ def create_sample(account: PartnerAccount, worker: LocalWorker) -> None:
         job = ExportFactory.create(destination=destination, created_by="user:olga")
         worker.run(job)
         assert reload(job).status == Status.COMPLETED
-    StoredFile.objects.update(expires_at=datetime(2200, 1, 1, tzinfo=UTC))
+    StoredFile.objects.update(expires_at=NEVER)
     save_contacts(tenant.id, {"bob": {"email": "robert@example.org"}})
 
     unreachable = DestinationFactory.create(
@@ -73,6 +81,7 @@ def create_sample(account: PartnerAccount, worker: LocalWorker) -> None:
     client = ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values)
     selection = {"conditions": [{"field": "city", "operator": "is", "values": ["Berlin"]}]}
     assert client.post({"destination_id": str(printer.id), "selection": selection}).status_code == 201
+    _offer_campaign(client, printer, worker)
     ExportFactory.create(destination=mailer)
     ExportFactory.create(destination=shop, created_by="user:olga")
     ExportFactory.create(destination=printer, canceled=True)
@@ -80,3 +89,13 @@ def create_sample(account: PartnerAccount, worker: LocalWorker) -> None:
     ContractDraftFactory.create(destination=printer, author="user:olga", changes={"delimiter": ";"})
     ScheduleFactory.create(destination=printer)
     transitions.expire_lease(*ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING)))
+
+
+def _offer_campaign(client: ApiTestClient, earlier: Destination, worker: LocalWorker) -> None:
+    terms = TERMS | {"addresses": "pia@agency.example"}
+    agency = DestinationFactory.create(tenant=earlier.tenant, name="Agency", kind="link", approved=True, terms=terms)
+    selection = {"not_sent_recently": {"partners": [str(earlier.id)], "days": 90}, "limit": {"rows": 500}}
+    response = client.post({"destination_id": str(agency.id), "name": "Spring appeal", "selection": selection})
+    worker.run(get_export(response.json()["id"]))
+    assert Link.objects.update(expires_at=NEVER) == 1
+    Hold.objects.filter(job_id=response.json()["id"]).update(until=NEVER)
