@@ -2,13 +2,13 @@
 
 from enum import Enum, auto
 from typing import Final, NamedTuple
-from uuid import UUID
 
 from django.db.models import QuerySet
 
 from exports.models import ExportJob
+from exports.queries.exports import any_of
 from exports.queries.history import DownloadState, History, load_histories
-from exports.queries.mailings import MAX_REPEATS, find_possible_deliveries, load_mailing
+from exports.queries.mailings import find_later_exports, load_mailing
 from exports.queries.replacements import is_proven_unsent
 from exports.states import UNFINISHED, Status
 
@@ -43,18 +43,11 @@ def find_standing(job: ExportJob) -> Standing:
 def list_standings(job: ExportJob) -> list[Standing]:
     """Return the standing of each export with this one's delivery key, and of those that took the place of all."""
     standings = _load_standings(ExportJob.objects.originals_and_replacements([job.original_id]))
-    if all(outcome is Outcome.NOT_SENT or history.job.stop_request_id for outcome, history in standings):
-        standings += _load_standings(ExportJob.objects.filter(id__in=_find_later_exports(job)))
+    if all(standing.outcome is Outcome.NOT_SENT for standing in standings):
+        mailing = load_mailing(job.id)
+        if not mailing.counts_anniversaries:  # Another day's file has other people.
+            standings += _load_standings(ExportJob.objects.filter(any_of("id", find_later_exports(mailing))))
     return standings
-
-
-def _find_later_exports(job: ExportJob) -> list[UUID]:
-    """Return the later exports of the same mailing, such as "Run again" starts. A script must not add another."""
-    mailing = load_mailing(job.id)
-    if mailing.counts_anniversaries:  # Another day's file has other people.
-        return []
-    repeats = find_possible_deliveries(mailing, MAX_REPEATS)
-    return [each.job.id for each in repeats if each.is_same_mailing and each.job.created_at > job.created_at]
 
 
 def _load_standings(jobs: QuerySet[ExportJob]) -> list[Standing]:
@@ -64,7 +57,7 @@ def _load_standings(jobs: QuerySet[ExportJob]) -> list[Standing]:
 
 def _judge(history: History) -> Outcome:
     status = history.job.status
-    if status in UNFINISHED:
+    if status in UNFINISHED and history.job.stop_request_id is None:
         return Outcome.WAITING
     if status == Status.OUTCOME_UNKNOWN or history.is_disputed or history.partner_rejection:
         return Outcome.UNKNOWN

@@ -12,7 +12,6 @@ from exports.management.export_command import EXIT_MAY_HAVE_ARRIVED, EXIT_WAITIN
 from exports.models import ExportJob
 from exports.queries.evidence_text import MAX_REASON_LENGTH
 from exports.queries.outcomes import Outcome, list_standings
-from exports.queries.replacements import is_proven_unsent
 from exports.states import Status
 lazy from exports.api.serializers import CancellationRequestSerializer
 
@@ -62,12 +61,10 @@ class Command(UserCommand):
         status = 0
         for outcome, history in list_standings(job):
             other = history.job
-            is_building = other.status in {Status.QUEUED, Status.RUNNING}
-            if is_building and other.stop_request_id is None:
+            if outcome is Outcome.WAITING and other.status != Status.DELIVERING:
                 self.say(f"Export {other.id} is still to be sent in its place. To stop the mailing, cancel that too.")
                 status = max(status, EXIT_WAITING)
-            # A restore can have lost the delivery of an export that seems to be stopping in time.
-            elif not (is_proven_unsent(other) if is_building else outcome is Outcome.NOT_SENT):
+            elif outcome is not Outcome.NOT_SENT:
                 self.say(f"The partner has the file of export {other.id}, or may have. Its page says what to do.")
                 status = EXIT_MAY_HAVE_ARRIVED
         if status:

@@ -10,6 +10,7 @@ import termios
 from datetime import timedelta
 
 import pytest
+from django.contrib.auth.models import Group
 from django.db.models import F
 
 from exports.models import Download, ExportJob, StoredFile
@@ -217,3 +218,42 @@ def test_commands_follow_an_export_that_was_run_again(script, shop):
     assert (done.returncode, done.stdout) == (0, f"{again.id}\n")
     assert script.call("cancel_export", cancelled.id).returncode == 6
     assert f"Export {again.id} has the same selection" in script.call("start_export", "--check").stdout
+
+
+def test_failure_on_a_persons_word_is_no_proof_after_running_again(script, shop):
+    cancelled = start(script)
+    transitions.cancel(cancelled)
+    decisions.reconcile(make_unknown(shop.start_export()), Status.FAILED)
+
+    assert script.call("start_export", *LOOK).returncode == 6
+    assert script.call("cancel_export", cancelled.id).returncode == 6
+
+
+def test_cancelling_a_replacement_names_an_export_that_ran_before_it(script, shop):
+    original = fail(start(script))
+    shop.export()
+    replacement = ExportFactory.create(original=original)
+    script.user.groups.set([Group.objects.get(name="Reconciliation staff")])
+
+    assert script.call("cancel_export", replacement.id).returncode == 6
+
+
+def test_export_that_is_stopping_in_time_was_not_sent(script):
+    job = start(script)
+    transitions.claim(job, job.destination)
+
+    assert (script.call("cancel_export", job.id).returncode, script.call("start_export", *LOOK).returncode) == (0, 4)
+
+
+def test_link_that_was_sent_again_can_still_be_cancelled(link):
+    shop, script = link
+    cancelled = ExportJob.objects.get()
+    script.call("cancel_export", cancelled.id)
+    again = ExportJob.objects.get(id=script.call("start_export", "--id=again").stdout.strip())
+    shop.work(again)
+    shop.pia.come()
+    shop.work(again)
+    assert reload(again).status == Status.COMPLETED
+
+    assert script.call("cancel_export", cancelled.id).returncode == 5
+    assert script.call("cancel_export", again.id).returncode == 0
