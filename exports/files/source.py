@@ -233,12 +233,13 @@ class ContactQuery:
         """The steps in order. The rows, the waterfall and the explanation for one contact all derive from them."""
         entries = [*self.contract.filters, *self.conditions]
         labels = label_entries(entries, self.fields)
+        contract_stops = makes_stop_file(self.contract.filters, self.fields, is_stop_file=self.contract.is_stop_file)
         steps = []
         for index, entry in enumerate(entries):
             is_from_contract = index < len(self.contract.filters)
             kind = StepKind.CONTRACT_CONDITION if is_from_contract else StepKind.EXPORT_CONDITION
             # An invalid value such as "DNC" counts as an opt-out everywhere, so a stop file must list it.
-            is_stop_file = self.contract.is_stop_file if is_from_contract else self.is_stop_file
+            is_stop_file = contract_stops or (not is_from_contract and self.is_stop_file)
             or_invalid = makes_stop_file([entry], self.fields, is_stop_file=is_stop_file)
             steps.append(QueryStep(kind, labels[index], self._compose_entry(entry, or_invalid=or_invalid), entry))
 

@@ -72,6 +72,7 @@ def test_stop_file_lists_whoever_has_an_invalid_value_in_the_selected_field(club
     club.add_partner("centre", purposes=[PHONE], filters=[NO_CALLS], is_stop_file=True)
 
     assert club.receive("centre") == {"ann", "bob", "cem"}
+    assert club.receive("centre", NO_CALLS) == {"ann", "bob", "cem"}
     assert club.receive("calls", NO_CALLS, is_stop_file=True) == {"ann", "bob", "cem"}
     assert club.receive("calls", NO_CALLS, is_stop_file=False) == {"bob"}
 
