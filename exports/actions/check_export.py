@@ -21,7 +21,7 @@ from exports.files.safety import COUNTING_CHECKS, Check
 from exports.files.sizes import find_size_problem
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry, Destination, ExportJob, Selection
-from exports.queries.findings import list_unaccepted_findings
+from exports.queries.findings import find_unaccepted_findings
 from exports.queries.holds import ALL_HELD, ask_policy, list_holds
 from exports.queries.mailings import Mailing, find_repeats
 from exports.states import Status, derive_delivery_key
@@ -91,7 +91,7 @@ def check_export(
 
 def _add_counts(forecast: Forecast, job: ExportJob, query: ContactQuery, selection: Selection | None) -> None:
     counts = count_file(query, job.destination_id)
-    for finding in list_unaccepted_findings(job, query.contract, counts, selection):
+    for finding in find_unaccepted_findings(job, query.contract, counts, selection):
         if not (forecast.is_rounded and finding.check in _REVEALING_CHECKS):
             forecast.holds.append(finding.describe())
     if forecast.is_rounded:

@@ -18,7 +18,7 @@ from exports.files.national_phones import lacks_default_country
 from exports.files.safety import Check, Finding, MeasuredStep, check_step, measure_steps, run_checks
 from exports.files.selections import get_conditions
 from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus, Selection
-from exports.queries.mailings import load_mailing
+from exports.queries.mailings import Mailing
 from exports.sql import execute
 
 ALL_SENT: Final = "There is no file, because everyone was sent recently. The schedule's next run is not affected."
@@ -69,6 +69,7 @@ def find_unaccepted_findings(
     If any problems are returned, the caller must put the export on hold.
 
     Args:
+        job: It may be unsaved.
         earlier_import_ids: The imports that held exports when the attempt began.
 
     Raises:
@@ -76,23 +77,12 @@ def find_unaccepted_findings(
     """
     if counts.is_all_sent and not contract.send_empty and ActorKind.SCHEDULE.matches(job.created_by):
         raise SelectionError(ALL_SENT)
-    findings = list_unaccepted_findings(job, contract, counts, selection, earlier_import_ids)
-    return [_add_cause(finding, job) for finding in findings]
-
-
-def list_unaccepted_findings(
-    job: ExportJob,
-    contract: ContentTerms,
-    counts: BuildCounts,
-    selection: Selection | None,
-    earlier_import_ids: Sequence[UUID] = (),
-) -> list[Finding]:
-    """Like `find_unaccepted_findings()`, but without their causes, so that `job` may be unsaved."""
     findings = list_findings(
         job.destination_id, job.tenant_id, contract, counts, selection, earlier_import_ids=earlier_import_ids
     )
     accepted = _load_accepted_findings(job) if findings else []
-    return [finding for finding in findings if not any(earlier.covers(finding) for earlier in accepted)]
+    unaccepted = [finding for finding in findings if not any(earlier.covers(finding) for earlier in accepted)]
+    return [_add_cause(finding, job, selection) for finding in unaccepted]
 
 
 def list_findings(
@@ -128,10 +118,10 @@ def list_findings(
     return findings
 
 
-def _add_cause(finding: Finding, job: ExportJob) -> Finding:
+def _add_cause(finding: Finding, job: ExportJob, selection: Selection | None) -> Finding:
     if finding.check is Check.INVALID_VALUES and lacks_default_country(job.tenant_id, finding.field):
         return finding.model_copy(update={"lacks_default_country": True})
-    if finding.check is Check.NO_CONTACTS and load_mailing(job.id).counts_anniversaries:
+    if finding.check is Check.NO_CONTACTS and Mailing(job.destination, selection, {}).counts_anniversaries:
         return finding.model_copy(update={"counts_anniversaries": True})
     return finding
 
