@@ -11,7 +11,6 @@ from typing import Final
 
 from django.db import transaction
 
-from exports.actor_names import ActorKind
 from exports.contacts.locks import name_links_lock
 from exports.database.lost_response import write_or_reread
 from exports.errors import ExportError
@@ -71,13 +70,13 @@ def _check_opt_outs(job: ExportJob, access: Access) -> Access:
     return Access.OPTED_OUT if access is Access.ALLOWED and has_new_opt_outs(job) else access
 
 
-def start_download(job: ExportJob, recipient: int | str) -> Iterator[bytes]:
+def start_download(job: ExportJob, *, user_id: int | None = None, collector: str | None = None) -> Iterator[bytes]:
     """Commit the record of a download, and return the file's chunks. Must not be called in a transaction.
 
     If the file is deleted while it is being sent, the iterator raises `FileUnreadableError`.
 
     Args:
-        recipient: A user's ID, or an address whose right to collect the file the caller has checked.
+        collector: Instead of a user, the actor name of someone whose right to collect the file the caller has checked.
 
     Raises:
         DownloadRefusedError: Nothing may be sent.
@@ -88,9 +87,9 @@ def start_download(job: ExportJob, recipient: int | str) -> Iterator[bytes]:
     try:
         first = next(chunks, b"")  # An unreadable file must not be recorded as disclosed.
     except FileUnreadableError:
-        _require(check_file(job) if isinstance(recipient, str) else check_access(job, recipient))
+        _require(check_file(job) if user_id is None else check_access(job, user_id))
         raise
-    _require(_record_download_if_allowed(job, recipient))
+    _require(_record_download_if_allowed(job, user_id, collector))
     logger.info("file_downloaded")
     return chain([first], chunks)
 
@@ -100,11 +99,9 @@ def _require(access: Access) -> None:
         raise DownloadRefusedError(access)
 
 
-def _record_download_if_allowed(job: ExportJob, recipient: int | str) -> Access:
+def _record_download_if_allowed(job: ExportJob, user_id: int | None, collector: str | None) -> Access:
     download_id = uuid.uuid4()
-    ids = {"download_id": download_id, "job_id": job.id, "user_id": recipient, "collector": None}
-    if isinstance(recipient, str):
-        ids |= {"user_id": None, "collector": ActorKind.COLLECTOR.add_prefix(recipient)}
+    ids = {"download_id": download_id, "job_id": job.id, "user_id": user_id, "collector": collector}
 
     def write() -> Access:
         failpoint("download.before")

@@ -70,7 +70,7 @@ class DownloadView(ExportAction):
         require_reauthentication(self.request, keep_form=False)
         job = self.record
         try:
-            chunks = start_download(job, current_user(self.request).id)
+            chunks = start_download(job, user_id=current_user(self.request).id)
         except DownloadRefusedError as error:
             return self._render_refusal(job, error.access)
         except (FileUnreadableError, SecretError) as error:

@@ -114,11 +114,11 @@ class CollectionView(View):
 
     def _download(self) -> HttpResponseBase:
         job = self.link.job
+        actor = ActorKind.COLLECTOR.add_prefix(self.link.address)
         try:
-            chunks = start_download(job, self.link.address)
+            chunks = start_download(job, collector=actor)
         except DownloadRefusedError, FileUnreadableError, SecretError:
             return self._render_stage("The download did not start.", status=409)
-        actor = ActorKind.COLLECTOR.add_prefix(self.link.address)
         AuditEntry.objects.record(actor, "Downloaded the file of an export", job)
         return respond_with_file(job, chunks)
 
