@@ -1,15 +1,16 @@
 """The base of the commands with which a script starts, cancels and reads exports."""
 
 import json
-from argparse import ArgumentParser, ArgumentTypeError
+from argparse import ArgumentParser
 from typing import Any, ClassVar, Final
 
 from django.contrib.auth.models import User
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 
 from exports.access import TenantScope, actor_name, find_tenant_scope, name_roles
 from exports.actors import AccessChangedError, Actor, guard_writes
-from exports.models import AuditEntry, Destination, ExportJob, Tenant
+from exports.management.tenant_command import TenantCommand, parse_text
+from exports.models import AuditEntry, ExportJob
 from exports.models.audit import RAN_COMMAND
 from exports.queries.exports import as_uuid, find_export
 
@@ -19,32 +20,10 @@ EXIT_WAITING: Final = 5
 EXIT_MAY_HAVE_ARRIVED: Final = 6
 
 
-class ExportCommand(BaseCommand):
-    requires_system_checks = ()  # They would import the whole console.
-    tenant: Tenant
-
-    def add_arguments(self, parser: ArgumentParser) -> None:
-        parser.add_argument("--tenant", required=True, type=parse_text, metavar="SLUG")
-
-    def handle(self, *_: Any, **options: Any) -> None:
-        tenant = Tenant.objects.filter(slug=options["tenant"]).first()
-        if tenant is None:
-            raise CommandError(f"There is no tenant {options['tenant']!r}.")
-        self.tenant = tenant
-        self.run(options)
-
-    def run(self, options: dict[str, Any]) -> None:
-        raise NotImplementedError
-
+class ExportCommand(TenantCommand):
     @property
     def scope(self) -> TenantScope:
         return TenantScope(frozenset({self.tenant.id}))
-
-    def find_partner(self, name: str) -> Destination:
-        partner = self.tenant.destinations.filter(name=name).first()
-        if partner is None:
-            raise CommandError(f"{self.tenant} has no partner named {name!r}.")
-        return partner
 
     def print_json(self, value: object) -> None:
         self.stdout.write(json.dumps(value, indent=2, ensure_ascii=False, default=str))
@@ -99,11 +78,3 @@ class UserCommand(ExportCommand):
     def audit(self, job: ExportJob, command_line: str) -> None:
         """Call this before the action, whose own record names only the user, so that a kill cannot lose it."""
         AuditEntry.objects.record(self.actor, RAN_COMMAND, job, command_line)
-
-
-def parse_text(text: str) -> str:
-    try:
-        text.encode()
-    except UnicodeEncodeError:
-        raise ArgumentTypeError("expected text in UTF-8") from None
-    return text

@@ -6,24 +6,23 @@ from pathlib import Path
 from typing import Any
 
 from django.contrib.auth.models import User
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 
 from exports.access import actor_name, can_propose
 from exports.actions.partner_files import DEFAULT_REASON, apply_partner_file
 from exports.actions.partner_format import PartnerFile
 from exports.errors import ExportError
-from exports.models import Tenant
+from exports.management.tenant_command import TenantCommand
 
 
-class Command(BaseCommand):
+class Command(TenantCommand):
     """Propose the contract and schedules in a partner file, and print the difference. A person still approves them."""
 
     help = __doc__ or ""
-    requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        super().add_arguments(parser)
         parser.add_argument("file", type=Path)
-        parser.add_argument("--tenant", required=True, metavar="SLUG")
         parser.add_argument(
             "--author", required=True, metavar="USERNAME", help="you; the approver must be someone else"
         )
@@ -33,13 +32,13 @@ class Command(BaseCommand):
         parser.add_argument("--check", action="store_true", help="print the difference without changing anything")
         parser.add_argument("--exit-code", action="store_true", help="with --check, exit with 1 if the file differs")
 
-    def handle(self, *_: Any, file: Path, credential: Path | None, check: bool, **options: Any) -> None:
+    def run(self, options: dict[str, Any]) -> None:
+        tenant, file, credential, check = self.tenant, options["file"], options["credential"], options["check"]
         if options["exit_code"] and not check:
             raise CommandError("--exit-code needs --check. Nothing was changed.", returncode=2)
-        tenant = Tenant.objects.filter(slug=options["tenant"]).first()
         author = User.objects.filter(username=options["author"], is_active=True).first()
-        if tenant is None or author is None:
-            raise CommandError("--tenant must be a tenant's slug, and --author an active user's name.")
+        if author is None:
+            raise CommandError("--author must be an active user's name.")
         if not can_propose(author, tenant.id):
             raise CommandError(f"{author} may not propose contracts for {tenant}. Name an administrator in --author.")
         try:

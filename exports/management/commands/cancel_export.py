@@ -8,7 +8,8 @@ from django.core.management.base import CommandError
 
 from exports.access import may_cancel
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
-from exports.management.export_command import EXIT_MAY_HAVE_ARRIVED, EXIT_WAITING, UserCommand, parse_text
+from exports.management.export_command import EXIT_MAY_HAVE_ARRIVED, EXIT_WAITING, UserCommand
+from exports.management.tenant_command import parse_text
 from exports.models import ExportJob
 from exports.queries.evidence_text import MAX_REASON_LENGTH
 from exports.queries.outcomes import Outcome, list_standings

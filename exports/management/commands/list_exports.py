@@ -3,7 +3,8 @@
 from argparse import ArgumentParser, ArgumentTypeError
 from typing import Any, Final
 
-from exports.management.export_command import ExportCommand, parse_text
+from exports.management.export_command import ExportCommand
+from exports.management.tenant_command import parse_text
 from exports.queries.exports import NEWEST_FIRST, find_by_name, visible_exports
 from exports.queries.summaries import load_summaries
 from exports.states import Status

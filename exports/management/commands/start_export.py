@@ -17,7 +17,8 @@ from exports.api.serializers import CreationBody, ForecastSerializer, represent_
 from exports.api.strict import MAX_BODY_BYTES, parse_json
 from exports.files.counts import StepKind
 from exports.management import export_command
-from exports.management.export_command import UserCommand, parse_text
+from exports.management.export_command import UserCommand
+from exports.management.tenant_command import parse_text
 from exports.management.waiting import describe_standing, wait_for_outcome
 from exports.models import Destination, ExportJob
 from exports.queries.outcomes import Outcome, find_standing
