@@ -37,7 +37,6 @@ from exports.models import Tenant
 
 REFRESH_HEADER = "X-Refresh"
 """The HTTP header that marks an automatic background request. Such requests do not count as user activity."""
-View = Callable[..., HttpResponseBase]
 Breadcrumbs = list[tuple[str, str]]
 """The label and URL of each parent page, outermost first."""
 Route = tuple[str, type["Page[Any]"], str]
