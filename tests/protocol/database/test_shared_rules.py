@@ -5,23 +5,28 @@ the jobs that triggers wake (test_jobs.py), and each statement with its model (t
 """
 
 import re
-from datetime import timedelta
-from typing import get_args
+from datetime import date, timedelta
+from itertools import combinations, product
+from typing import Any, get_args
 from uuid import uuid4
 
 import pytest
+from django.utils import timezone
 
-from exports.choices import AUTOMATIC_HOLDS, FieldRole, FieldType, TransportKind
+from exports.choices import AUTOMATIC_HOLDS, FieldRole, FieldType, LinkState, TransportKind
 from exports.contacts.matching.records import MIN_SHARING_NAMES
 from exports.delivery.evidence import Evidence, NotPublishedReason
 from exports.feed_kinds import FeedKind
 from exports.files.contact_set import PART_SIZE, ContactSet
 from exports.files.counts import BuildCounts
+from exports.models import PrivacyLink, PrivacyRequest, RequestKind, Tenant
+from exports.privacy import processing
 from exports.privacy.processing import COMMIT_MARGIN
 from exports.sql import execute
 from exports.states import TERMINAL, Status
 from exports.support.program import BASE_DIR
 from tests.support.database.guards import Sandbox
+from tests.support.factories import ContactFactory, DestinationFactory, PrivacyNoticeFactory
 
 SOURCES = {
     file: file.read_text(encoding="utf-8")
@@ -103,3 +108,25 @@ def test_sql_knows_each_transports_traits() -> None:
             assert execute("SELECT exports_has_trait(%(kind)s, %(trait)s)", {"kind": kind, "trait": trait}) == [
                 (getattr(kind.traits, trait),)
             ]
+
+
+@pytest.mark.django_db
+def test_request_is_recorded_as_finished_exactly_when_it_cannot_be_overdue(tenant: Tenant) -> None:
+    now = timezone.now()
+    partner = DestinationFactory.create(tenant=tenant)
+    contacts = ContactFactory.create_batch(2, tenant=tenant)
+    steps: list[dict[str, Any]] = [{}, {"planned_at": now}, {"planned_at": now, "erased_at": now}]
+    link_states = [states for size in range(3) for states in combinations(LinkState, size)]
+    for kind, step, states, notices in product(RequestKind, steps, link_states, ([], [None], [now])):
+        if kind == RequestKind.OBJECTION and "erased_at" in step:
+            continue
+        request = PrivacyRequest.objects.create(tenant=tenant, kind=kind, received_on=date(2020, 1, 1), **step)
+        for contact, state in zip(contacts, states, strict=False):
+            PrivacyLink.objects.create(request=request, contact=contact, state=state, first_revision=0)
+        for closed_at in notices:
+            PrivacyNoticeFactory.create(request=request, destination=partner, closed_at=closed_at)
+
+    processing._record_finished()
+
+    requests = PrivacyRequest.objects.prefetch_related("links", "notices")
+    assert {(each.is_overdue, each.finished_at is None) for each in requests} == {(True, True), (False, False)}
