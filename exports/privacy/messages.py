@@ -16,8 +16,8 @@ from exports.contracts.contract import Contract
 from exports.contracts.file_format import Compression
 from exports.files.columns import escape_formula
 from exports.files.packing import pack
-from exports.models import PrivacyRequest, RequestKind
-from exports.privacy.notices import Content
+from exports.models import RequestKind
+from exports.privacy.notices import Content, Demand
 
 MAX_EMAIL_BYTES: Final = 5_000_000
 """The size of the notices in one email. Base64 adds a third, and many mail servers take 10 MB."""
@@ -54,12 +54,12 @@ def render_webhook(content: Content, contract: Contract) -> bytes:
 
 
 def _render_plain(content: Content) -> bytes:
-    data = {"identifiers": content.identifiers, "files": content.files, "purposes": content.request.purposes}
+    data = {"identifiers": content.identifiers, "files": content.files, "purposes": content.demand.purposes}
     return _serialize(content, data)
 
 
 def _serialize(content: Content, data: dict[str, Any]) -> bytes:
-    event = {"type": f"person.{content.request.kind}", "timestamp": content.created_at.isoformat(), "data": data}
+    event = {"type": f"person.{content.demand.kind}", "timestamp": content.created_at.isoformat(), "data": data}
     return json.dumps(event).encode()
 
 
@@ -79,8 +79,8 @@ def divide_among_emails(contents: Sequence[Content], contract: Contract) -> Iter
 
 def compose_email(contents: Sequence[Content], contract: Contract, sender_name: str) -> EmailMessage:
     """Return the email for some notices to one account. With PGP keys, only its attachments identify anyone."""
-    requests = list({content.request.id: content.request for content in contents}.values())
-    paragraphs = list(_list_demands(requests))
+    demands = list({content.demand.request_id: content.demand for content in contents}.values())
+    paragraphs = list(_describe_demands(demands))
     attachments: list[Any]  # Django's stubs do not know that it takes a MIMEPart.
     if contract.pgp_keys:
         paragraphs.append(_ABOUT_ENCRYPTED if len(contents) > 1 else "The encrypted attachment identifies the person.")
@@ -89,33 +89,33 @@ def compose_email(contents: Sequence[Content], contract: Contract, sender_name: 
         paragraphs.append(_ABOUT_TABLE if len(contents) > 1 else _describe(contents[0]))
         attachments = [_attach_table(contents)]
     text = "\n\n".join([*paragraphs, sender_name]) + "\n"
-    return EmailMessage(_choose_subject(requests), text, to=[contract.notices_to], attachments=attachments)
+    return EmailMessage(_choose_subject(demands), text, to=[contract.notices_to], attachments=attachments)
 
 
-def _choose_subject(requests: Sequence[PrivacyRequest]) -> str:
-    data = "a person's data" if len(requests) == 1 else f"the data of {len(requests):,} people"
-    if len({request.scope for request in requests}) > 1:
-        return f"Please act on the privacy requests of {len(requests):,} people"
-    return f"Please stop using {data} for {requests[0].scope}" if requests[0].is_narrow else f"Please delete {data}"
+def _choose_subject(demands: Sequence[Demand]) -> str:
+    data = "a person's data" if len(demands) == 1 else f"the data of {len(demands):,} people"
+    if len({demand.scope for demand in demands}) > 1:
+        return f"Please act on the privacy requests of {len(demands):,} people"
+    return f"Please stop using {data} for {demands[0].scope}" if demands[0].is_narrow else f"Please delete {data}"
 
 
-def _list_demands(requests: Sequence[PrivacyRequest]) -> Iterator[str]:
+def _describe_demands(demands: Sequence[Demand]) -> Iterator[str]:
     """Yield a paragraph for each kind and scope, so that none asks to delete someone who only limited a use."""
     alike = defaultdict(list)
-    for request in requests:
-        alike[request.kind, request.scope].append(request)
-    for request, *others in alike.values():
+    for demand in demands:
+        alike[demand.kind, demand.scope].append(demand)
+    for demand, *others in alike.values():
         people = f"{len(others) + 1:,} people" if others else "a person"
         objection = (
             f"{people.capitalize()} object{'' if others else 's'} to the use of the data that you received from us"
         )
-        if request.is_narrow:
+        if demand.is_narrow:
             yield (
-                f"{objection} for {request.scope}. "
+                f"{objection} for {demand.scope}. "
                 "Please stop using it for that, and inform anyone you have passed it to."
             )
         else:
-            is_erasure = request.kind == RequestKind.ERASURE
+            is_erasure = demand.kind == RequestKind.ERASURE
             cause = f"We have erased the data of {people} that you received from us" if is_erasure else objection
             yield f"{cause}. Please delete it and inform anyone you have passed it to."
 
@@ -145,9 +145,9 @@ def _render_table(contents: Sequence[Content]) -> str:
     writer = csv.writer(text, quoting=csv.QUOTE_ALL)
     writer.writerow(map(_make_safe, [*_COLUMNS, *headers]))
     for content in contents:
-        request = content.request
-        action = "stop using" if request.is_narrow else "delete"
-        common = [str(content.notice_id), request.kind, action, " ".join(request.purposes), "\n".join(content.files)]
+        demand = content.demand
+        action = "stop using" if demand.is_narrow else "delete"
+        common = [str(content.notice_id), demand.kind, action, " ".join(demand.purposes), "\n".join(content.files)]
         for row in content.identifiers:
             escaped = "\n".join(header for header, value in row.items() if _make_safe(value) != value)
             writer.writerow(map(_make_safe, [*common, escaped, *(row.get(header, "") for header in headers)]))

@@ -18,10 +18,11 @@ from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, load_versions, read_contract
 from exports.errors import ExportError
 from exports.files.baseline import resend_keys
-from exports.models import DestinationContract, PrivacyNotice, PrivacyRequest
+from exports.models import DestinationContract, PrivacyNotice
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import find_covered_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
+from exports.purposes import describe_purposes, is_narrow
 
 BATCH_SIZE: Final = 250
 """How many requests or notices share one search. Each can be in thousands of files, so this bounds the memory."""
@@ -38,6 +39,23 @@ class NoAddressError(NoticeError):
 
 
 @dataclass(frozen=True, slots=True)
+class Demand:
+    """What a request asks of a partner. Thousands wait for one email, and a request with its links takes 5 KB."""
+
+    request_id: UUID
+    kind: str
+    purposes: list[str]
+
+    @property
+    def is_narrow(self) -> bool:
+        return is_narrow(self.purposes)
+
+    @property
+    def scope(self) -> str:
+        return describe_purposes(self.purposes)
+
+
+@dataclass(frozen=True, slots=True)
 class Content:
     """The content of a privacy notice to a partner.
 
@@ -46,7 +64,7 @@ class Content:
 
     notice_id: UUID
     created_at: datetime
-    request: PrivacyRequest
+    demand: Demand
     """The request as it was when the content was worked out. The notice stands for its purposes of that time."""
     identifiers: list[Identifiers]
     files: list[str]
@@ -87,7 +105,7 @@ def list_contents(notices: Sequence[PrivacyNotice]) -> list[Content]:
         content = Content(
             notice.id,
             notice.created_at,
-            notice.request,
+            Demand(notice.request.id, notice.request.kind, notice.request.purposes),
             identifiers=list(distinct.values()),
             files=list(names)[:MAX_FILE_NAMES],
             export_ids=[disclosure.export.id for disclosure in disclosures],
@@ -114,7 +132,7 @@ def close_notices(destination_id: UUID, contents: Collection[Content], **values:
     resend_keys(destination_id, [value for content in contents for value in content.list_values()])
     alike = defaultdict(list)
     for content in contents:
-        alike[tuple(content.export_ids), tuple(content.request.purposes)].append(content.notice_id)
+        alike[tuple(content.export_ids), tuple(content.demand.purposes)].append(content.notice_id)
 
     count = 0
     for (export_ids, purposes), ids in alike.items():

@@ -260,7 +260,7 @@ def _drop_outdated(message: _Message) -> _Message:
     """Leave out the notices that were dismissed since they were claimed, or whose request has other purposes now."""
     open_notices = NOTICES.rows.filter(id__in=[content.notice_id for content in message])
     purposes = dict(open_notices.values_list("id", "request__purposes"))
-    current = [content for content in message if purposes.get(content.notice_id) == content.request.purposes]
+    current = [content for content in message if purposes.get(content.notice_id) == content.demand.purposes]
     _update(purposes.keys() - {content.notice_id for content in current}, due_at=ClockTimestamp())
     return current
 
@@ -272,7 +272,7 @@ def _record_sent(destination_id: UUID, message: _Message, address: str) -> None:
 
     # An erasure can now go on. Waiting for one request while holding others could deadlock with an import.
     in_force = PrivacyRequest.objects.filter(lifted_at=None)
-    ids = {content.request.id for content in message}
+    ids = {content.demand.request_id for content in message}
     with transaction.atomic():
         unlocked = set(select_unlocked(in_force.filter(id__in=ids)).values_list("id", flat=True))
         in_force.filter(id__in=unlocked).update(process_at=ClockTimestamp())

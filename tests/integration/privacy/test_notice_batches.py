@@ -1,5 +1,6 @@
 """Tests that notices which travel together share a connection, and that a failure loses none of them."""
 
+import gc
 import json
 import smtplib
 from http.server import BaseHTTPRequestHandler
@@ -225,3 +226,18 @@ def test_webhook_that_fails_halfway_gets_only_the_rest_again(object_all):
 
     named = [key for key, _port in receiver.events]
     assert sorted(named[:2] + named[3:]) == IDS
+
+
+def test_notices_that_wait_for_their_email_keep_no_records_in_memory(object_all, monkeypatch):
+    tenant = object_all().tenant
+    compose, loaded = sending.compose_email, []
+
+    def count_and_compose(*arguments):
+        gc.collect()
+        loaded.extend(each for each in gc.get_objects() if type(each) is PrivacyRequest and each.tenant_id == tenant.id)
+        return compose(*arguments)
+
+    monkeypatch.setattr(sending, "compose_email", count_and_compose)
+    process_requests()
+
+    assert (list_mailed(), loaded) == (IDS, [])
