@@ -11,7 +11,6 @@ from exports.files.preview import MAX_LISTED_CONTACTS
 from exports.files.received import find_overlong, show_row
 from exports.files.source import ContactQuery, ContactReference, read_statistics
 from exports.models import Contact
-from exports.sql import execute
 
 PAGE_SIZE: Final = 25
 MAX_LISTED_MEMBERS: Final = 5
@@ -63,8 +62,7 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
         counts, rows = _compare(query, destination_id, offset, PAGE_SIZE)
     else:
         counts = count_file(query, destination_id)
-        select = query.select_page(PAGE_SIZE, offset)
-        rows = [list(row) for row in execute(select.as_string(), prepare=False)]
+        rows = [list(row) for row in query.read_page(PAGE_SIZE, offset)]
     return Review(
         counts=counts,
         page=page,

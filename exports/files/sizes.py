@@ -4,9 +4,8 @@ import zlib
 from typing import Final
 
 from exports.contracts.file_format import Compression, Layout
-from exports.files.source import MAX_INSPECTED_ROWS, ContactQuery
+from exports.files.source import ContactQuery
 from exports.models.downloads import MAX_FILE_BYTES, MAX_FILE_MEGABYTES
-from exports.sql import execute
 
 MARGIN: Final = 1.1
 """The first rows are no fair sample, so only a file that exceeds the limit by this factor counts as too large."""
@@ -14,7 +13,7 @@ MARGIN: Final = 1.1
 
 def find_size_problem(query: ContactQuery, rows: int) -> str:
     """Return why a file with this many rows is likely to be too large to store, or an empty string."""
-    sample = execute(query.select_page(MAX_INSPECTED_ROWS).as_string(), prepare=False)
+    sample = query.first_rows
     if not sample:
         return ""
     contract = query.contract

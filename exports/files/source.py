@@ -53,7 +53,7 @@ from exports.files.ordering import compose_sorted
 from exports.files.sent_contacts import SentContacts
 from exports.models import ContactField, IdentifierList
 from exports.purposes import read_purposes
-from exports.sql import execute
+from exports.sql import Row, execute
 
 SUPPRESSED: Final = sql.SQL("SELECT * FROM exports_suppressed_contacts({tenant}, {purposes}::text[])")
 """An SQL query that returns the primary keys of the contacts that privacy requests leave out for some purposes.
@@ -380,9 +380,19 @@ class ContactQuery:
         ((found,),) = execute(select.format(self._is_live(), self.passes).as_string(), prepare=False)
         return bool(found)
 
+    @cached_property
+    def first_rows(self) -> list[Row]:
+        """Up to `MAX_INSPECTED_ROWS` of a full file. Finding even a few can mean ranking all contacts."""
+        return execute(self.select_page(MAX_INSPECTED_ROWS).as_string(), prepare=False)
+
+    def read_page(self, limit: int, offset: int) -> list[Row]:
+        if offset + limit <= MAX_INSPECTED_ROWS:
+            return self.first_rows[offset : offset + limit]
+        return execute(self.select_page(limit, offset).as_string(), prepare=False)
+
     def describe_empty_columns(self) -> str:
         """Return a warning if more than half of a column is empty in the first rows of a full file, or else ""."""
-        rows = execute(self.select_page(MAX_INSPECTED_ROWS).as_string(), prepare=False)
+        rows = self.first_rows
         empty = []
         for index, column in enumerate(self.contract.columns):
             if not column.has_contact_data:

@@ -4,9 +4,11 @@ import re
 
 import pytest
 
+from exports.files import source
 from exports.models import AuditEntry, ExportJob
 from tests.support.campaigns import Charity
 from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_with_all_roles, submit_form, text_of
+from tests.support.console.query_plans import capture_queries
 from tests.support.constants import ALIASES
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -29,6 +31,22 @@ def test_preview_shows_the_sample_that_is_sent(partner, local_worker):
     local_worker.run(job)
 
     assert re.findall(r"S\d{3}", text_of(preview)) == charity.receive(job)
+
+
+@pytest.mark.parametrize(("page", "rankings"), [(1, 2), (2, 2), (3, 3)])
+def test_preview_ranks_the_contacts_once_for_its_counts_and_once_for_its_first_rows(
+    partner, local_worker, monkeypatch, page, rankings
+):
+    monkeypatch.setattr(source, "MAX_INSPECTED_ROWS", 60)
+    charity = Charity(partner, local_worker, MANY)
+    user = sign_in_with_all_roles(charity.tenant)
+    opened = submit(charity, user, max_rows=100, limit_by="-total")
+
+    with capture_queries("api") as queries:
+        preview = user.post(opened.context["form_url"], fields_of(opened) | {"page": page})
+
+    assert re.findall(r"S\d{3}", text_of(preview)) == [f"S{n:03}" for n in range(25 * (page - 1), 25 * page)]
+    assert len([query for query in queries if "WINDOW ranking" in query.text]) == rankings
 
 
 def test_user_who_may_not_view_contacts_gets_an_audited_and_rounded_total(partner, local_worker):
