@@ -42,6 +42,8 @@ from exports.support.dates import format_day
 MAX_ATTENTION_ITEMS: Final = 20
 MAX_SEPARATE_ITEMS: Final = 3
 """More requests with undecided matches than this need attention as one item."""
+MAX_PAGE_MATCHES: Final = 500
+"""A page with more shows fewer requests. Each match is an input, and a form with thousands of them is refused."""
 _SHORTEST_MONTH: Final = timedelta(days=28)
 
 
@@ -146,7 +148,10 @@ class DecisionsView(Page[Any]):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         waiting = filter_undecided(selected_scope(self.request)).select_related("tenant")
-        page = paginate(self.request, waiting, Keyset(("created_at", "id")))
+        keyset = Keyset(("created_at", "id"))
+        page = paginate(self.request, waiting, keyset)
+        while PrivacyLink.objects.filter(request__in=page.rows).count() > MAX_PAGE_MATCHES and len(page.rows) > 1:
+            page = paginate(self.request, waiting, keyset, size=len(page.rows) // 2)
         questions = {}
         for tenant_id in {shown.tenant_id for shown in page.rows}:
             fields = get_fields(tenant_id)

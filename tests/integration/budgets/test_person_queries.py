@@ -3,6 +3,8 @@
 import pytest
 from django.urls import reverse
 
+from exports.admin.base.lists import CURSOR_VAR
+from exports.admin.privacy import decisions
 from exports.contacts.store import save_contacts
 from exports.contracts.versions import forget_contracts
 from exports.models import AuditEntry, Contact, PrivacyRequest
@@ -88,3 +90,19 @@ def test_queries_of_the_possible_matches_do_not_grow_with_the_requests():
     assert with_four == with_one
     for request in PrivacyRequest.objects.all():
         assert AuditEntry.objects.about(request)[0].detail == f"Contact numbers: {request.links.get().contact_id}"
+
+
+@pytest.mark.parametrize(("limit", "expected"), [(0, [1, 1, 1, 1, 1]), (3, [2, 3]), (5, [5])])
+def test_page_of_possible_matches_has_fewer_requests_if_they_have_many_matches(monkeypatch, limit, expected):
+    monkeypatch.setattr(decisions, "MAX_PAGE_MATCHES", limit)
+    tenant = TenantFactory.create()
+    officer, url = sign_in_as("Privacy officers", tenant), reverse("admin:privacy_decisions")
+    for name in ("Adler", "Baker", "Clark", "Dunne", "Evans"):
+        add_possible_match(tenant, name)
+
+    pages = [officer.get(url).context["page"]]
+    while cursor := pages[-1].next_cursor:
+        pages.append(officer.get(url, {CURSOR_VAR: cursor}).context["page"])
+
+    assert [len(page.rows) for page in pages] == expected
+    assert {request for page in pages for request in page.rows} == set(PrivacyRequest.objects.all())
