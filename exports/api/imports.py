@@ -212,7 +212,7 @@ class ImportQuestionSerializer(serializers.Serializer[Any]):
 
 
 class ImportRiskSerializer(serializers.Serializer[Any]):
-    """A reason for which an import waits, or which was accepted for it."""
+    """A reason for which an import waits or holds exports, or which was accepted for it."""
 
     kind = serializers.CharField(help_text=f"One of {', '.join(RiskKind)}.")
     summary = serializers.CharField()

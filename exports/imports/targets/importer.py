@@ -2,6 +2,7 @@
 
 import time
 from abc import ABC, abstractmethod
+from collections.abc import Sequence
 from contextlib import AbstractContextManager
 from typing import IO, Final
 
@@ -33,6 +34,7 @@ class Importer(ABC):
         self.rows_reported = 0
         self._percent = 0
         self.match: FeedMatch | None = None  # An import without a file has no feed.
+        self.sample: Sequence[Sequence[str]] = ()  # The first rows below the header of `match`.
         self._memory: Memory | None = None
         self._pinged_at = time.monotonic()
 
@@ -68,6 +70,7 @@ class Importer(ABC):
     def find_feed(self, table: Table) -> FeedMatch:
         """Call this in `apply()`, where no other import can create or change a feed."""
         self.match = match_feed(self.record, table.header)
+        self.sample = table.sample
         self.record.feed = self.match.stored_feed
         return self.match
 

@@ -262,6 +262,60 @@ def test_full_import_supersedes_its_own_feeds_files_and_those_without_opt_outs(
     assert find_left_out(shop) == {0}
 
 
+@pytest.mark.parametrize(
+    ("content", "has_merged"),
+    [
+        (DEATHS + "5,No\n", True),
+        (lines("Record 9,Deceased", "5,2026-12-01"), True),
+        (lines("Record 9,Flag 7", "5,Y"), True),
+        (b"PK\3\4 cut off", False),
+    ],
+    ids=["marked field", "hint", "unknown flag", "unreadable"],
+)
+def test_full_import_does_not_supersede_a_new_sources_failed_file(
+    shop: LetterShop, content: str | bytes, *, has_merged: bool
+) -> None:
+    run_command(shop, write_crm_file(), "--full")
+    if has_merged:
+        run_command(shop, ONE_ROW)
+    deaths = run_command(shop, content)
+    assert deaths.status == ImportStatus.FAILED
+
+    assert list_kinds(run_command(shop, write_crm_file(), "--full")) == []
+
+    assert ContactImport.objects.get(holds_exports=True) == deaths
+
+
+def test_full_import_does_not_supersede_opt_outs_in_a_rejected_column(shop: LetterShop) -> None:
+    post(shop, write_crm_file(), mode="full")
+    post(shop, ONE_ROW)
+    assert "Unknown columns: Deceased" in post(shop, lines("external_id,Deceased", "5,Yes")).detail
+
+    post(shop, write_crm_file(), mode="full")
+
+    assert receive(shop) is None
+
+
+@pytest.mark.parametrize("content", ["\n", lines("Record 9,Do not mail", "5,Yes")], ids=["unreadable", "no ID"])
+def test_senders_first_full_import_supersedes_its_failed_tries(shop: LetterShop, content: str) -> None:
+    assert run_command(shop, content).holds_exports
+
+    run_command(shop, write_crm_file(), "--full")
+
+    assert find_left_out(shop) == {0}
+
+
+def test_full_import_supersedes_a_new_feeds_failed_file_without_opt_outs(shop: LetterShop) -> None:
+    run_command(shop, write_crm_file(), "--full")
+    run_command(shop, ONE_ROW)
+    for content in (lines("id,city,Score", "5,Ulm,7", "5,Bonn,8"), lines("Record 9,Do not mail")):
+        assert run_command(shop, content).holds_exports
+
+    run_command(shop, write_crm_file(), "--full")
+
+    assert find_left_out(shop) == {0}
+
+
 def test_full_import_supersedes_a_narrow_merge_that_names_its_feed(shop: LetterShop) -> None:
     changes = lines("external_id,Do not mail", "5,Yes")
     assert list_kinds(run_command(shop, changes, "--feed=crm")) == []
