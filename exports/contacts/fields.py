@@ -163,6 +163,11 @@ def is_opt_out(field: ContactField, text: str) -> bool:
     return bool(field.opt_out_value) and normalize(text) == field.opt_out_value
 
 
+def is_invalid_refusal(field: ContactField, text: str) -> bool:
+    """Return whether `text` is neither yes, no nor empty, in a field whose "yes" leaves its contact out."""
+    return field.opt_out_value == OptOutValue.YES and bool(text.strip()) and not normalize_boolean(text)
+
+
 def leaves_out(field: ContactField, original: str | None, normalized: str | None) -> bool:
     """Return whether a marked field's value leaves its contact out. So do an invalid value and an empty consent."""
     if field.opt_out_value == OptOutValue.NO:

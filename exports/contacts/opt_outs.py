@@ -8,7 +8,7 @@ a "no" from a feed that once said "yes" is. So each write of an opt-out in a mar
 3. A write that ends the opt-out clears all its reports. So does an ID that passes to someone else.
 4. A deleted contact returns with its reported opt-outs.
 5. An invalid value, such as "please stop", may be a refusal or rubbish. So it is a report, but its reporter's files
-   change the value only while nobody else has one.
+   change the value only while nobody else has one. Until then, they only make or withdraw that report.
 
 An opt-out without reports ends with any write.
 """
@@ -22,7 +22,7 @@ from pyroaring import BitMap64
 
 from exports.choices import OptOutValue
 from exports.contacts.changes import Change, Outcome, Saved, Stored
-from exports.contacts.fields import get_fields, is_opt_out, leaves_out
+from exports.contacts.fields import get_fields, is_invalid_refusal, is_opt_out, leaves_out
 from exports.contacts.normalization import ParseOptions
 from exports.contacts.reports import (
     Reporter,
@@ -86,6 +86,13 @@ class _FieldReports:
             self.own.add(number)
         else:
             self.own_invalid.add(number)
+
+    def record_overruled(self, number: int, text: str) -> None:
+        """Note a value that was not written, because of others' reports. Those may be gone one day."""
+        if is_invalid_refusal(self.field, text):
+            self.own_invalid.add(number)
+        else:
+            self.own_invalid.discard(number)
 
     def save(self) -> None:
         save_contacts_of(self._own_report, self.own | self.own_invalid, self.own_invalid - self.own)
@@ -165,7 +172,10 @@ class OptOutGuard:
             elif overruled:
                 self.kept.add(saved.number)
             for key, reports in self._reports.items():
-                if key in change.values and not (overruled and key in overruled.keys):
+                if overruled and key in overruled.keys:
+                    if key in overruled.change.values:
+                        reports.record_overruled(saved.number, overruled.change.values[key])
+                elif key in change.values:
                     reports.record(saved.number, saved)
 
     def _find_passed(self, results: Sequence[Saved]) -> set[int]:

@@ -20,7 +20,14 @@ from pyroaring import BitMap64
 
 from exports.choices import FieldType
 from exports.contacts.changes import Change, Outcome, Saved, Stored, make_keys_seed
-from exports.contacts.fields import ContactDataError, MappingError, get_fields, is_opt_out
+from exports.contacts.fields import (
+    ContactDataError,
+    MappingError,
+    get_fields,
+    is_invalid_refusal,
+    is_opt_out,
+    leaves_out,
+)
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.opt_outs import OptOutGuard
 from exports.contacts.parsing import ValueChange
@@ -377,9 +384,10 @@ class Pipeline:
             if contact and contact.is_live:
                 keys = set(change.values if is_covered else newer.list_covered_keys(contact.number, change.values))
                 opt_out_keys = self._find_new_opt_outs(change, contact, keys)
-                if opt_out_keys:
+                invalid_keys = {key for key in keys if is_invalid_refusal(self._plan.fields[key], change.values[key])}
+                if opt_out_keys or not all(self._is_left_out(contact, key) for key in invalid_keys):
                     self._report.late_opt_outs.add(contact.number)
-                changes[external_id] = self._drop_values(change, contact, keys - opt_out_keys)
+                changes[external_id] = self._drop_values(change, contact, keys - opt_out_keys - invalid_keys)
             elif is_covered:
                 self._report.keep_newer(None)
                 self._report.skip(batch.lines[external_id], "newer data no longer has this contact")
@@ -413,6 +421,10 @@ class Pipeline:
             else:
                 new_keys.add(key)
         return new_keys
+
+    def _is_left_out(self, contact: Stored, key: str) -> bool:
+        field = self._plan.fields[key]
+        return leaves_out(field, contact.originals[field.position - 1], contact.normalized[field.position - 1])
 
     def _drop_values(self, change: Change, contact: Stored, keys: set[str]) -> Change:
         if not keys:

@@ -116,6 +116,11 @@ def test_invalid_value_in_a_file_earns_no_right_to_end_anothers_report(shop: Let
         ("crm n/a, bureau yes, crm no, bureau forgotten", True),
         ("crm n/a, bureau yes, bureau no, crm yes, bureau yes", True),
         ("bureau deceased", False),
+        ("crm n/a, bureau deceased", False),
+        ("crm n/a, crm drops, bureau deceased", False),
+        ("form yes, bureau deceased, form forgotten", False),
+        ("crm n/a, bureau deceased, bureau no", True),
+        ("crm n/a, bureau deceased, crm no, bureau no", True),
         ("form yes, form stop, bureau yes, bureau forgotten", False),
         ("form stop, bureau yes, bureau forgotten", False),
     ],
@@ -127,6 +132,8 @@ def test_invalid_value_is_a_report_that_ends_no_other(shop: LetterShop, history:
                 run_crm(shop, None if cell == "drops" else cell)
             case ["bureau", "forgotten"]:
                 forget_reports(shop.tenant.id, OptOutReport.objects.filter(feed__name="Bureau"))
+            case ["form", "forgotten"]:
+                forget_reports(shop.tenant.id, OptOutReport.objects.filter(feed=None))
             case ["bureau", cell]:
                 assert list_kinds(run_bureau(shop, cell)) == []
             case ["form", cell]:
@@ -143,6 +150,16 @@ def test_late_file_reports_the_opt_out_that_it_repeats(shop: LetterShop) -> None
     run_command(shop, lines(HEADER, "ann,Ann Adler,Ann@example.org,1,yes", *OTHERS), "--full", as_of)
 
     assert (run_crm(shop, "no").kept_opt_outs, read_ann(shop)) == (0, "no")
+
+
+@pytest.mark.parametrize(("crm", "stored"), [("no", "deceased"), ("yes", "yes")])
+def test_invalid_value_in_a_late_file_counts_too(shop: LetterShop, crm: str, stored: str) -> None:
+    as_of = f"--as-of={timezone.now().isoformat()}"
+    run_crm(shop, crm)
+    run_command(shop, lines("id,Gone", "ann,deceased"), "--feed=Bureau", "--map=Gone=do_not_mail", as_of)
+    run_crm(shop, crm, score=2)
+
+    assert read_ann(shop) == stored
 
 
 def test_only_a_no_that_withdraws_a_consent_is_a_report(shop: LetterShop) -> None:

@@ -85,6 +85,12 @@ FAULTS = {
     "an invalid value lets its feed end another's opt-out": Fault(
         [Mutation(_FieldReports.record, _NOTES_INVALID, "self.own.add(number)")], 15, "Sent"
     ),
+    "an overruled invalid value is no report": Fault(
+        [Mutation(_FieldReports.record_overruled, _NOTES_INVALID, "pass")], 21, "Page"
+    ),
+    "an overruled feed cannot take its invalid value back": Fault(
+        [Mutation(_FieldReports.record_overruled, "self.own_invalid.discard(number)", "pass")], 33, "Page"
+    ),
     "a feed cannot end its own invalid value": Fault(
         [Mutation(OptOutGuard._overrules, "contact.number in reports.others", "True")], 1, "Left out"
     ),

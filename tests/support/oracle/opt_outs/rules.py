@@ -27,6 +27,13 @@ class Flag:
             return True
         return self.reporters.get(source, False) or self.reporters.keys() <= {source}
 
+    def overrule(self, text: str, source: Source) -> None:
+        """Keep the value. The source still reports an invalid one, or takes that back."""
+        if self.key != CONSENT and text not in ("no", ""):
+            self.reporters[source] = False
+        else:
+            self.reporters.pop(source, None)
+
     def write(self, text: str, source: Source) -> None:
         replaced, self.text = self.text, text
         if not self.leaves_out:
@@ -80,6 +87,7 @@ class Rules:
                 if contact.flags[key].may_be_set(text, file.source):
                     contact.flags[key].write(text, file.source)
                 else:
+                    contact.flags[key].overrule(text, file.source)
                     kept.add(row.id)
 
         for contact_id in self.contacts.keys() - {row.id for row in file.rows}:
