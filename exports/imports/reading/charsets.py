@@ -34,6 +34,8 @@ _COMMON_UTF_8: Final = re.compile(rb"[\xc2-\xc5\xce-\xd1\xd7-\xd9][\x80-\xbf]|[\
 _WORD_BOUNDARY: Final = re.compile(rb'[,;|"\s]')
 _OTHER_ALPHABET: Final = re.compile(rb"[^A-Za-z\x80-\xff][\xc0-\xff]{5,}+(?![A-Za-z])")
 """A whole word without an ASCII letter, which languages in the Latin alphabet do not have."""
+_BYTE_PAIRS: Final = re.compile(rb"(?<![A-Za-z\x80-\xff])(?:[\x81-\xfe][\x40-\xfe]){2,}+(?![A-Za-z\x80-\xff])")
+"""A whole word as the East Asian encodings write it. A few names in the Latin alphabet fit too, such as "Åmål"."""
 
 
 class Detection(NamedTuple):
@@ -70,7 +72,8 @@ def detect_encoding(file: IO[bytes], declared: str | None, answers: Answers) -> 
     if answer and (Question.ENCODING in answers.given or not _has_left_latin_alphabet(sample, answer)):
         return Detection(answer)
     _ask_unless_western(sample)
-    return Detection(WESTERN)  # It is not remembered: the next file may have the first letter that tells otherwise.
+    # This guess is not remembered: the next file may have the first letter that tells otherwise.
+    return Detection(answer or WESTERN)
 
 
 def _read_mark(file: IO[bytes], declared: str | None) -> str | None:
@@ -130,4 +133,15 @@ def _choose_example(sample: bytes, encoding: str) -> bytes:
 
 def _has_left_latin_alphabet(sample: bytes, remembered: str) -> bool:
     was_latin = len("é".encode(remembered, "ignore")) == 1
-    return was_latin and _OTHER_ALPHABET.search(sample) is not None
+    return was_latin and (_OTHER_ALPHABET.search(sample) is not None or _is_in_byte_pairs(sample, remembered))
+
+
+def _is_in_byte_pairs(sample: bytes, remembered: str) -> bool:
+    """Return whether most of what is not ASCII stands in such words, and `remembered` makes symbols of some."""
+    words = [word for word in _BYTE_PAIRS.findall(sample) if word[:2] != word[2:4]]  # Unlike a row of bullets.
+    is_most = 2 * _count_non_ascii(b"".join(words)) > _count_non_ascii(sample)
+    return is_most and not all(word.decode(remembered, "replace").isalpha() for word in words)
+
+
+def _count_non_ascii(text: bytes) -> int:
+    return len(text) - len(text.decode("ascii", "ignore"))

@@ -146,6 +146,26 @@ def test_encoding_is_not_inherited_by_another_kind_of_file(tenant: Tenant, conte
     wait(tenant, content.encode("windows-1251" if "Иван" in content else "windows-1250"))
 
 
+@pytest.mark.parametrize("encoding", ["big5", "cp932", "euc-jp", "gbk"])
+def test_western_encoding_is_not_inherited_by_an_east_asian_file(tenant: Tenant, encoding: str) -> None:
+    import_text(tenant, SPANISH, "--encoding=cp1252")
+
+    assert "which encoding" in wait(
+        tenant, "Contact ID,First name,Last name\n3,小明,王\n4,文子,山田\n".encode(encoding)
+    )
+
+
+@pytest.mark.parametrize(
+    ("encoding", "name"), [("cp1252", "Åmål"), ("cp1252", "••••"), ("cp1252", "“I\u2019m Jo”"), ("cp1250", "Žďár")]
+)
+def test_encoding_is_inherited_by_a_word_that_could_be_east_asian(tenant: Tenant, encoding: str, name: str) -> None:
+    import_text(tenant, SPANISH, f"--encoding={encoding}")
+
+    import_text(tenant, f"Contact ID,First name,Last name\n3,Jo,{name}\n".encode(encoding))
+
+    assert read_values(tenant, "family_name")["3"] == name
+
+
 def test_console_shows_a_name_in_both_readings_and_asks_once(manager: RoleClient, tenant: Tenant) -> None:
     url = upload(manager, SPANISH, "members-01.csv")
     page = manager.get(url)
