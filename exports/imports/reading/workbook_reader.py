@@ -170,9 +170,12 @@ class WorkbookReader(Reader):
         if not self._other_sheets.get(sheet):  # Choices such as "Do Not Call" look like names.
             wanted.discard(Clue.NAME_OR_STREET)
         clues = {index: find_clue(text) for index, text in texts.items()}
-        for index in _find_totals(row, texts):
-            if index not in columns and clues[index] not in _EMAIL_OR_PHONE:
-                del clues[index]
+        doubtful = {index for index, clue in clues.items() if index not in columns and clue not in _EMAIL_OR_PHONE}
+        label = next(iter(texts.values()), "")
+        if len(texts) <= _MAX_SUMMARY_CELLS and SUMMARY_START.match(label):
+            clues = {index: clue for index, clue in clues.items() if index not in doubtful}
+        # Such a number may be a total, which changes with every file, or someone's ID. So its label stands for it.
+        texts = texts | dict.fromkeys(doubtful.intersection(_find_labelled_numbers(row, texts)), label)
         found = [index for index, clue in clues.items() if clue in wanted or index in columns]
         if not found or Clue.NAME_OR_STREET not in self.identity.clues:
             return [texts[index] for index in found]
@@ -192,13 +195,11 @@ def _is_filled_down(row: SheetRow) -> bool:
     return filled.keys() <= set(row.formulas) and _EMAIL_OR_PHONE.isdisjoint(clues)
 
 
-def _find_totals(row: SheetRow, texts: Mapping[int, str]) -> list[int]:
-    """Return the cells of a summary, or the numbers calculated for a typed label. They change with every file."""
+def _find_labelled_numbers(row: SheetRow, texts: Mapping[int, str]) -> list[int]:
+    """Return the cells of a row that has only a typed label, and numbers that are calculated for it."""
     if not texts:
         return []
     label, *values = texts
-    if len(texts) <= _MAX_SUMMARY_CELLS and SUMMARY_START.match(texts[label]):
-        return [label, *values]
     is_label = label not in row.formulas and not _DIGITS.search(texts[label])
     return values if is_label and all(index in row.formulas and texts[index].isdecimal() for index in values) else []
 

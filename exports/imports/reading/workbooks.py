@@ -35,6 +35,8 @@ _MAX_LISTED_NAMES: Final = 10
 _TOO_LARGE: Final = "The workbook is too large. Save it as CSV."
 _TRUE: Final = ("1", "true")
 _ESCAPES: Final = re.compile(r"(?:_x[0-9A-Fa-f]{4}_)+")
+_TALLY: Final = re.compile(r"\W*((ROUND|IFERROR)\W+)*(COUNT|SUM|SUBTOTAL|AVERAGE|ROWS)\w*\(.*[:\[]", re.IGNORECASE)
+"""A formula that counts or adds up a range of cells."""
 _EAST_ASIAN_DATES: Final = dict.fromkeys([*range(27, 37), *range(50, 59)], "yyyy-mm-dd")
 
 
@@ -73,7 +75,7 @@ def read_sheet(file: IO[bytes], sheet: str | None) -> Iterator[Message]:
 
 
 def read_other_sheets(file: IO[bytes]) -> Iterator[Message]:
-    """Read all sheets but the first visible one, each after a message with its name."""
+    """Read all sheets but the first visible one, each after a message with its name. Tallies are left out."""
     limit_cpu(MAX_CPU_SECONDS)
     workbook = _Workbook(zipfile.ZipFile(file), file.seek(0, io.SEEK_END))
     first = workbook.choose_sheet(None)
@@ -81,7 +83,7 @@ def read_other_sheets(file: IO[bytes]) -> Iterator[Message]:
         if name != first:
             yield "sheet", name
             try:
-                yield from workbook.read_rows(name)
+                yield from workbook.read_rows(name, skips_tallies=True)
             except Exception:  # noqa: BLE001 - a damaged sheet must not fail the import of another
                 yield "damaged", workbook.get_checksum(name)
 
@@ -144,14 +146,17 @@ class _Workbook:
         member = self._members.get(self.sheets[sheet])
         return member.CRC if member else 0
 
-    def read_rows(self, sheet: str) -> Iterator[Message]:
+    def read_rows(self, sheet: str, *, skips_tallies: bool = False) -> Iterator[Message]:
         member = self._members[self.sheets[sheet]]
         line = count = 0
+        shared_tallies: set[str] = set()
         with self._archive.open(member) as file:
             for _, element in iterparse(file):  # noqa: S314 - memory and CPU time are limited
                 tag = element.tag.rpartition("}")[2]
                 if tag == "row":
                     line = int(element.get("r", line + 1))
+                    if skips_tallies:
+                        _clear_tallies(element, shared_tallies)
                     if cells := self._read_row(element, line):
                         is_hidden = _has_flag(element, "hidden") or element.get("ht") == "0"
                         percent = 100 * file.tell() // member.file_size
@@ -257,6 +262,20 @@ def _find_formulas(row: Element) -> tuple[list[int], list[int]]:
         return [], []
     formulas = {column - 1: cell for column, cell in _number_cells(row) if cell.find(f"{namespace}f") is not None}
     return list(formulas), [index for index, cell in formulas.items() if cell.findtext(f"{namespace}v") == "0"]
+
+
+def _clear_tallies(row: Element, shared: set[str]) -> None:
+    """Empty the cells that count or add up others. Whatever their results are, they identify nobody.
+
+    Of the cells into which a formula was filled down, only the first has its text. `shared` collects their indexes.
+    """
+    namespace = row.tag.removesuffix("row")
+    for cell in row:
+        formula = cell.find(f"{namespace}f")
+        if formula is not None and (_TALLY.match(formula.text or "") or formula.get("si") in shared):
+            if "si" in formula.attrib:
+                shared.add(formula.attrib["si"])
+            del cell[:]
 
 
 def _read_formats(styles: Element) -> dict[str | None, str]:

@@ -534,7 +534,8 @@ def _keep_calculated(
     for line, row in batch:
         parts = {part for part, lines in zeros if line in lines}
         if not parts or _identifies_without(row, parts):
-            kept.append((line, row))
+            # Unlike the other parts, an ID of 0 is valid, and may be a stranger's.
+            kept.append((line, row._replace(external_id="") if "external_id" in parts else row))
         else:
             report.reject(line, ZERO_RESULT, [NO_RESULT])
     return kept

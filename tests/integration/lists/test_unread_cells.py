@@ -5,6 +5,7 @@ import time
 from collections.abc import Collection, Mapping, Sequence
 from io import BytesIO
 from typing import NamedTuple
+from zipfile import ZipFile
 
 import pytest
 import xlsxwriter
@@ -30,6 +31,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 class Formula(NamedTuple):
     result: str | float = 0
+    text: str = "=Z1"
 
 
 type Rows = Sequence[Sequence[str | float | Formula]]
@@ -62,7 +64,7 @@ def write(
             for index, row in enumerate(table):
                 for column, cell in enumerate(row):
                     if isinstance(cell, Formula):
-                        sheet.write_formula(index, column, "=Z1", None, cell.result)
+                        sheet.write_formula(index, column, cell.text, None, cell.result)
                     else:
                         sheet.write(index, column, cell)
         sheet.very_hidden()
@@ -152,6 +154,13 @@ def test_zero_that_loses_nobody_does_not_wait(tenant: Tenant, kind: str, rows: R
     assert ContactImport.objects.get().added == len(rows) - 1
 
 
+def test_objection_whose_id_has_the_result_zero_is_not_that_of_contact_zero(centre: CallCentre) -> None:
+    import_text(centre.tenant, "id,country\n0,DE\n", "--confirm")
+
+    assert run(centre.tenant, OBJECTIONS, write([["external_id", "Phone"], [Formula(), PEOPLE["bob"]["phone"]]])) == ""
+    assert sorted(centre.receive(centre.create())) == ["0", "ann", "cy"]
+
+
 def test_contact_whose_id_has_the_result_zero_waits_for_its_opt_out(tenant: Tenant) -> None:
     mark_opt_out(add_field(tenant.id, "no_mail", "No mail", "boolean"), "true", ALL_PURPOSES)
     content = write([["external_id", "no_mail"], ["1", Formula(0)], [Formula(), "yes"]])
@@ -235,6 +244,8 @@ def test_person_who_is_added_to_a_skipped_sheet_is_asked_about(
         ("name_postal", ADDRESSES, [[Formula("Cem Yilmaz"), Formula("Ring 2"), Formula(10115)]]),
         ("email", EMAILS, [[Formula()]]),
         (OBJECTIONS, EMAILS, [["external_id"], [998]]),
+        (OBJECTIONS, EMAILS, [["Cem Yilmaz", Formula(4711)]]),
+        ("email", EMAILS, [[Formula(0, '=IF(COUNTIF(Stop!A:A,Z1),"",Z1)')]]),
     ],
 )
 def test_hidden_sheet_with_a_person_is_not_left_out_unasked(
@@ -251,6 +262,7 @@ def test_hidden_sheet_with_a_person_is_not_left_out_unasked(
         (OBJECTIONS, EMAILS, [DORA], ["Dora", "Lang", "Ringstraße", 9, 10115]),
         (OBJECTIONS, EMAILS, [NOTE], [f"{NOTE[0]}. {NOTE[0]}. Cem Yilmaz, Ring 2, 10115 Berlin, wants no letters."]),
         (OBJECTIONS, EMAILS, [["Reason", "external_id"], ["Asked", 998]], ["Asked", Formula(999)]),
+        ("id", IDS, [["Dora Lang", Formula(4711)]], ["Cem Yilmaz", Formula(4712)]),
     ],
 )
 def test_new_row_on_a_skipped_sheet_is_asked_about_once(
@@ -289,6 +301,31 @@ def test_skipped_sheet_can_change_without_gaining_a_person(tenant: Tenant, kind:
     run(tenant, kind, write(rows, visible=[NOTE, ["bo@example.org"], *summarize(1)]), SKIP)
 
     assert run(tenant, kind, write(rows, visible=[*summarize(2), ["Ask her first"]], hidden=[["Moved away"]])) == ""
+
+
+@pytest.mark.parametrize("is_calculated", [True, False])
+@pytest.mark.parametrize(("kind", "rows"), [("email", EMAILS), ("id", IDS), (OBJECTIONS, EMAILS)])
+def test_skipped_sheet_can_gain_a_row_of_counts_each_night(
+    tenant: Tenant, kind: str, rows: Rows, *, is_calculated: bool
+) -> None:
+    def write_log(days: int) -> bytes:
+        counts = [Formula(0, '=COUNTIF(Stop!B:B,"Moved")'), Formula(4000 + days, "=ROUND(SUM(Stop!C:C),0)")]
+        log = [[f"2027-01-0{day + 1}", *counts] for day in range(days)]
+        return write(rows, visible=log, hidden=log, is_calculated=is_calculated)
+
+    run(tenant, kind, write_log(1), SKIP)
+
+    assert run(tenant, kind, write_log(2)) == ""
+
+
+def test_count_that_was_filled_down_is_still_a_count(tenant: Tenant) -> None:
+    counts = [[Formula(0, "=COUNTA(Stop!A:A)")], [Formula(0, "=Y1")]]
+    with ZipFile(BytesIO(write(EMAILS, hidden=counts))) as source, ZipFile(content := BytesIO(), "w") as target:
+        for name in source.namelist():
+            part = source.read(name).replace(b"<f>COUNTA", b'<f t="shared" ref="A1:A2" si="0">COUNTA')
+            target.writestr(name, part.replace(b"<f>Y1</f>", b'<f t="shared" si="0"/>'))
+
+    assert run(tenant, "email", content.getvalue()) == ""
 
 
 def test_many_skipped_cells_are_remembered_as_a_whole(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
