@@ -6,7 +6,7 @@ The contacts are cached, so that later benchmarks can reuse them.
 from pathlib import Path
 
 from config import startup
-from exports.import_settings import ImportSettings, UnknownColumns
+from exports.import_settings import ImportSettings, OptOutAnswer, UnknownColumns
 from exports.imports.background import run_queued_imports
 from exports.imports.state.lifecycle import submit_import
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus, Tenant
@@ -39,7 +39,7 @@ def load_contacts(bench: Bench, count: int) -> Tenant:
 
 def upload(tenant: Tenant, path: Path) -> None:
     """Store a file of contacts and queue it for a full import, as the REST API does."""
-    settings = ImportSettings(unknown_columns=UnknownColumns.ADD)
+    settings = ImportSettings(unknown_columns=UnknownColumns.ADD, opt_out_answers={"consent": OptOutAnswer()})
     record = ContactImport(tenant=tenant, source=ImportSource.API, mode=ImportMode.FULL, settings=settings)
     with path.open("rb") as file:
         submit_import(record, file)

@@ -96,7 +96,7 @@ def settle_refusals(
             continue
         if answer is None:
             kind = _classify(name, list_values(header, sample, name))
-            if kind is None or (not is_reviewed and _is_left_to_script(kind, settings, name)):
+            if kind is None or (not is_reviewed and _has_other_type(settings, name)):
                 continue
             is_plain_flag = settings.field_types.get(key or "") is FieldType.BOOLEAN
             if is_reviewed and is_plain_flag and kind in _SUGGESTED:  # The user has removed the suggested mark.
@@ -110,12 +110,8 @@ def settle_refusals(
     return settings, questions
 
 
-def _is_left_to_script(kind: _Kind, settings: ImportSettings, name: str) -> bool:
-    """Return whether a script gives a column another type, or imports a consent. Its field then needs attention."""
-    field_type = settings.field_types.get(settings.columns.get(name, ""))
-    if field_type not in {None, FieldType.BOOLEAN}:
-        return True
-    return kind is _Kind.CONSENT and (field_type is not None or settings.unknown_columns is UnknownColumns.ADD)
+def _has_other_type(settings: ImportSettings, name: str) -> bool:
+    return settings.field_types.get(settings.columns.get(name, "")) not in {None, FieldType.BOOLEAN}
 
 
 def _answer_for_field(settings: ImportSettings, field: ContactField, answer: OptOutAnswer | None) -> ImportSettings:

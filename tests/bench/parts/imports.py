@@ -106,6 +106,7 @@ def _measure_command(bench: Bench) -> Figure:
     seconds = []
     for tenant in TenantFactory.create_batch(bench.rounds):
         command = [sys.executable, "manage.py", "import_contacts", str(file), "--tenant", tenant.slug]
+        command.append("--answer=opt_out:consent=none")
         before = resource.getrusage(resource.RUSAGE_CHILDREN)
         subprocess.run(command, env=environment, cwd=BASE_DIR, capture_output=True, check=True, timeout=60)
         after = resource.getrusage(resource.RUSAGE_CHILDREN)

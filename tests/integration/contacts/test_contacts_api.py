@@ -95,7 +95,7 @@ def test_refused_patch_changes_nothing(api_client: ApiTestClient, tenant: Tenant
 def test_full_json_import_clears_omitted_fields(api_client: ApiTestClient, tenant: Tenant) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
-    result = import_body(api_client, first, "unknown_columns=add", JSON_LINES)
+    result = import_body(api_client, first, 'unknown_columns=add&answers={"opt_out:consent":"none"}', JSON_LINES)
     assert [problem["line"] for problem in result["problems"]] == [3, 4]
 
     import_body(api_client, second, "", JSON_LINES)

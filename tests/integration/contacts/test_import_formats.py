@@ -163,7 +163,7 @@ def test_xlsx_dates_booleans_and_numbers_are_parsed(tenant: Tenant) -> None:
     sheet["B3"].number_format = "00000"
     workbook.save(content := io.BytesIO())
 
-    import_text(tenant, content.getvalue(), "--add-fields", "--decimal-separator=,")
+    import_text(tenant, content.getvalue(), "--add-fields", "--decimal-separator=,", "--answer=opt_out:Consent=none")
 
     expected = {"postal_code": "01067", "birthday": "2007-06-05", "consent": "true", "score": "1.234"}
     for key, value in expected.items():

@@ -104,9 +104,10 @@ def upload_and_preview(tenant: Tenant, content: bytes) -> None:
     assert manager.get(url, follow=True).status_code == 200
 
 
+ADD_FIELDS = ("--add-fields", "--answer=opt_out:Consent=none")
 ENTRY_POINTS = [
-    run_command("import_contacts", "--add-fields", "--full", "--confirm"),
-    run_command("import_contacts", "--add-fields", "--date-order=dmy", "--decimal-separator=,", "--null-marker=NULL"),
+    run_command("import_contacts", *ADD_FIELDS, "--full", "--confirm"),
+    run_command("import_contacts", *ADD_FIELDS, "--date-order=dmy", "--decimal-separator=,", "--null-marker=NULL"),
     run_command("import_list", "--list=Register", "--default-country=DE"),
     run_command("import_objections", "--confirm"),
     upload_and_preview,

@@ -267,7 +267,7 @@ def test_import_fails_if_a_mapped_column_is_missing(tenant: Tenant) -> None:
 
 
 def test_import_command_saves_nothing_in_check_mode(tenant: Tenant) -> None:
-    output = import_text(tenant, "id,Consent\n1,yes\n", "--check", "--add-fields")
+    output = import_text(tenant, "id,Consent\n1,yes\n", "--check", "--add-fields", "--answer=opt_out:Consent=none")
 
     assert output.startswith("Preview: 1 added")
     assert "Consent -> consent (boolean)" in output

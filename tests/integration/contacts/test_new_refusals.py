@@ -83,6 +83,16 @@ def test_script_is_asked_once_about_each_hint(shop: LetterShop) -> None:
     assert read_marks() == {"dnc": ("true", ["marketing_phone"]), "sms_opt_in": ("false", ["marketing_other"])}
 
 
+@pytest.mark.parametrize("argument", ["--add-fields", "--map=Consent=consent:boolean"])
+def test_script_that_adds_a_consent_is_asked_once(shop: LetterShop, argument: str) -> None:
+    text = write_flags("Consent")
+    assert (run_command(shop, text, argument).question.code, receive(shop)) == ("opt_out:Consent", None)
+
+    run_command(shop, text, argument, "--answer=opt_out:Consent=no:marketing")
+
+    assert (list_kinds(run_command(shop, text, argument)), receive(shop)) == ([], {"ann"})
+
+
 def test_api_client_answers_by_the_questions_code(shop: LetterShop) -> None:
     url = f"/api/v1/imports/{post(shop, write_flags('No llamar'), unknown_columns='add').id}/"
 
@@ -177,8 +187,8 @@ def test_answer_marks_an_existing_field_or_fails(shop: LetterShop) -> None:
 
 def test_unmarked_field_needs_attention_until_someone_answers(shop: LetterShop) -> None:
     manager = shop.sign_in_as("Contact managers")
-    text = lines("ID,Consent,Is member", "ann,no,no", "bo,yes,no")
-    import_text(shop.tenant, text, "--map=Consent=consent:boolean", "--add-fields")
+    ContactFieldFactory.create(tenant=shop.tenant, key="consent", label="Consent", type="boolean")
+    import_text(shop.tenant, lines("ID,Consent,Is member", "ann,no,no", "bo,yes,no"), "--add-fields")
     assert text_of(manager.get("/admin/attention/")).count("is not marked as an opt-out") == 1
 
     url = f"/admin/fields/{ContactField.objects.get(key='consent').id}/answer/"

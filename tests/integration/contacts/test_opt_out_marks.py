@@ -32,7 +32,7 @@ def test_mapping_keeps_the_users_marks_and_leaves_existing_fields_alone(manager:
 
 
 def test_unattended_import_marks_a_refusal_but_no_consent(tenant: Tenant) -> None:
-    import_text(tenant, FILE, "--add-fields", "--answer=opt_out:Robinson=none")
+    import_text(tenant, FILE, "--add-fields", "--answer=opt_out:Robinson=none", "--answer=opt_out:Consent=none")
     assert read_marks(tenant) == {"consent": "", "do_not_call": "true", "robinson": ""}
 
 

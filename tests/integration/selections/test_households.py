@@ -32,7 +32,6 @@ flat-2,Sam Lee,Parkweg,9,Whg. 2,01234,Oberau,DE,
 no-number-1,Jo Roe,Waldweg,,,01234,Oberau,DE,
 no-number-2,Al Roe,Waldweg,,,01234,Oberau,DE,
 """
-LEAVE_UNMARKED = "--answer=opt_out:Postal consent revoked=none"
 
 
 def load(shop: GermanPartner, content: str, *options: str) -> set[str]:
@@ -143,7 +142,7 @@ def test_suggested_mailing_follows_the_marks_and_names_the_marked_fields_that_it
 ) -> None:
     rows = "a,Adler,Weg 1,01234,yes,yes\nb,Berg,Weg 2,01234,no,no\n"
     header = "id,family_name,street,postal_code,Postal consent revoked,Email consent"
-    load(german_partner, f"{header}\n{rows}", LEAVE_UNMARKED)
+    load(german_partner, f"{header}\n{rows}", *(f"--answer=opt_out:{name}=none" for name in header.split(",")[-2:]))
     fields = get_fields(german_partner.tenant.id)
     for key, value in (("postal_consent_revoked", OptOutValue.YES), ("email_consent", OptOutValue.NO)):
         mark_opt_out(fields[key], value, suggest_purposes(fields[key].label))
@@ -162,7 +161,7 @@ def test_suggested_mailing_names_a_consent_field_that_it_cannot_read(
     german_partner: GermanPartner, header: str, letters: set[str]
 ) -> None:
     rows = "a,Adler,Weg 1,01234,yes\nb,Berg,Weg 2,01234,no\n"
-    load(german_partner, f"id,family_name,street,postal_code,{header}\n{rows}", LEAVE_UNMARKED)
+    load(german_partner, f"id,family_name,street,postal_code,{header}\n{rows}", f"--answer=opt_out:{header}=none")
     fields = get_fields(german_partner.tenant.id)
 
     contract = make_contract(columns=["external_id"], filters=suggest_mailing(fields)["filters"])
