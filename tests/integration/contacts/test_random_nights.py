@@ -9,9 +9,13 @@ from tests.support.scale import SCALE, SEED
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "auditor"])
 
 
-@pytest.mark.soak_except("merge-False-True-2", "merge-True-False-2")
+@pytest.mark.soak_except("merge-False-True-first", "merge-True-False-first")
 @pytest.mark.parametrize(
-    "seed", [SEED + 1, *(pytest.param(SEED + n, marks=pytest.mark.soak) for n in range(2, 1 + 4 * SCALE))]
+    "seed",
+    [
+        pytest.param(SEED + 1, id="first"),
+        *(pytest.param(SEED + n, marks=pytest.mark.soak) for n in range(2, 1 + 4 * SCALE)),
+    ],
 )
 @pytest.mark.parametrize(
     ("mode", "is_json_lines", "ignores_column"),

@@ -101,7 +101,8 @@ def test_constant_modification_time_is_reported_once_it_drops_data(
     for _ in range(2):
         fetch(office)
     assert (office.catch_up_and_send(), office.list_alarms()) == (PEOPLE[3:], [])
-    import_text(office.tenant, "external_id,consent\n" + "".join(f"{person},True\n" for person in uploaded))
+    consents = "external_id,consent\n" + "".join(f"{person},True\n" for person in uploaded)
+    import_text(office.tenant, consents, "--confirm")  # A new feed that fills a marked field waits once.
 
     for _ in range(4):
         fetch(office)
