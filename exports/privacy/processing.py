@@ -8,18 +8,16 @@ from typing import Final, NamedTuple
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import Exists, F, Min, OuterRef, Q, prefetch_related_objects
+from django.db.models import F, Min, prefetch_related_objects
 from django.db.models.functions import Now
 from django.utils import timezone
 
 from exports.background.backlogs import Backlog, get_retry_delay, isolate_failures, select_unlocked
 from exports.background.tenant_threads import TenantThreads, list_tenants
-from exports.choices import LinkState
 from exports.errors import describe_internal_error, redact
 from exports.models import (
     DeletionCause,
     ExportAttemptEvent,
-    PrivacyLink,
     PrivacyNotice,
     PrivacyRequest,
     RequestKind,
@@ -64,6 +62,17 @@ SELECT EXISTS (
              WHERE j.id = leaving.id AND j.tenant_id = %(tenant_id)s::uuid
                AND exports_outlives_objection(j, %(objected)s::text[]) OFFSET 0) outliving)
 """
+# With EXISTS, statistics from before a file of objections would have all open notices read for each request.
+_RECORD_FINISHED: Final = """
+UPDATE privacy_requests SET finished_at = statement_timestamp() WHERE id = ANY (ARRAY(
+    SELECT id FROM privacy_requests r
+    WHERE finished_at IS NULL AND lifted_at IS NULL
+      AND (kind = 'Objection' AND planned_at IS NOT NULL OR erased_at IS NOT NULL)
+      AND (SELECT bool_and(closed_at IS NOT NULL) FROM privacy_notices WHERE request_id = r.id) IS NOT FALSE
+      AND (SELECT bool_or(state = 'Confirmed') OR bool_and(state = 'Rejected')
+           FROM privacy_links WHERE request_id = r.id) IS NOT FALSE
+    FOR NO KEY UPDATE SKIP LOCKED))
+"""
 
 _threads = TenantThreads()
 
@@ -87,16 +96,7 @@ def run() -> None:
 
 def _record_finished() -> None:
     """Give `finished_at` to the requests that can no longer be overdue. Their last step may have been a user's."""
-    links = PrivacyLink.objects.filter(request=OuterRef("id"))
-    finished = PrivacyRequest.objects.filter(
-        Q(kind=RequestKind.OBJECTION, planned_at__isnull=False) | Q(erased_at__isnull=False),
-        ~Exists(NOTICES.rows.filter(request=OuterRef("id"))),
-        Exists(links.filter(state=LinkState.CONFIRMED)) | ~Exists(links.exclude(state=LinkState.REJECTED)),
-        finished_at=None,
-        lifted_at=None,
-    )
-    with transaction.atomic():
-        PrivacyRequest.objects.filter(id__in=select_unlocked(finished).values("id")).update(finished_at=Now())
+    execute(_RECORD_FINISHED)
 
 
 def _find_due_tenants() -> list[UUID]:
