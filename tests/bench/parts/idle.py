@@ -24,7 +24,7 @@ SECONDS = 60
 """The longest interval of any job except retention."""
 MAX_CPU_PERCENT = 4
 MAX_STATEMENTS_PER_SECOND = 15
-MAX_MEMORY_MIB = 631
+MAX_MEMORY_MIB = 600
 
 
 @dataclass(frozen=True, slots=True)
