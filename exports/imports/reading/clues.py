@@ -43,10 +43,15 @@ class Clue(Enum):
 
 
 class Identity(NamedTuple):
-    """How a file identifies its people: by the columns with these indexes, and by cells with these looks."""
+    """How a file identifies its people: by the columns with these indexes, and by cells with these looks.
+
+    Another sheet may have opt-outs for a file of contacts if it has `id_header` and one of `yes_no_headers`.
+    """
 
     columns: Collection[int] = ()
     clues: Collection[Clue] = tuple(Clue)
+    id_header: str = ""
+    yes_no_headers: Collection[str] = ()
 
 
 def is_date(text: str) -> bool:

@@ -91,6 +91,9 @@ class Table:
             kept = {index for index, name in enumerate(self.header) if name in yes_no or _has_true(self.sample, index)}
         elif marker is None and settings.id_column and (seen := find_false_marker(self.header, self.sample)):
             self._note_marker(seen)
+        if settings.id_column:
+            id_index = self.header.index(settings.id_column)
+            self.identity = Identity([id_index], id_header=settings.id_column, yes_no_headers=yes_no)
         for batch in self._read_data(settings, log, tag_columns):
             if marker:
                 batch.records[:] = [_clear(marker, row, kept) if marker in row else row for row in batch.records]
@@ -142,7 +145,7 @@ class _Sheet(Table):
         )
         self.short_rows = repair.short_rows
         self.zero_results = self.reader.zero_results
-        self.reader.identity = self.identity if id_index is None else Identity([id_index])
+        self.reader.identity = self.identity
         point = settings.decimal_separator or "."
         if isinstance(self.reader, WorkbookReader):
             find_unused = self.reader.find_unused

@@ -9,10 +9,19 @@ from pyroaring import BitMap
 
 from exports.contacts.values import NO_RESULT, to_text
 from exports.import_settings import ImportSettings, Question
-from exports.imports.reading.aliases import MAIN_ALIASES, count_known_headers
+from exports.imports.reading.aliases import MAIN_ALIASES, count_known_headers, simplify
 from exports.imports.reading.clues import SUMMARY_START, Clue, drop_dates, find_clue
 from exports.imports.reading.questions import READ, Answers, QuestionError, make_question
-from exports.imports.reading.readers import DECIMAL_POINT, SEPARATOR, Batch, Reader, Row, batched, run_parser
+from exports.imports.reading.readers import (
+    DECIMAL_POINT,
+    MAX_SAMPLE_ROWS,
+    SEPARATOR,
+    Batch,
+    Reader,
+    Row,
+    batched,
+    run_parser,
+)
 from exports.imports.reading.workbooks import SheetRow
 
 ZERO_RESULT: Final = "a formula has the saved result 0; calculate the workbook again, or type the value"
@@ -20,6 +29,7 @@ MAX_SKIPPED_CELLS: Final = 1_000
 """More rows than these are remembered only as a whole."""
 
 _FAILURE: Final = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
+_OTHER_SHEETS: Final = "Only the first visible sheet is read, but the workbook also has {}."
 _NOT_FOUND: Final = "#N/A"
 _MAX_SUMMARY_CELLS: Final = 2
 _DIGITS: Final = re.compile(r"\d+")
@@ -53,8 +63,10 @@ class WorkbookReader(Reader):
         return {line for line, row in rows if line in self._filled_down and self._lacks_identity(row.split(SEPARATOR))}
 
     def ask(self) -> None:
-        if self._other_sheets:
+        if self._other_sheets and self._answers.needs_every_row:
             self._ask_about_sheets()
+        elif self._other_sheets and self.identity.yes_no_headers:
+            self._ask_about_further_contacts()
         if self._hides_someone() and not self._answers.allows_omissions(Question.HIDDEN_ROWS):
             summary = f"Hidden or filtered rows: {len(self.hidden_lines):,}, first on line {self.hidden_lines[0]:,}."
             effect = "their opt-outs are not read, and a full import deletes them"
@@ -75,8 +87,8 @@ class WorkbookReader(Reader):
             match message:
                 case ["row", values]:
                     yield from self._read_row(SheetRow(*values))
-                # Whoever names a sheet means to leave the others. Contacts on those are never imported, nor sent.
-                case ["other_sheets", quoted, sheets] if self._answers.needs_every_row and not self._settings.sheet:
+                # Whoever names a sheet means to leave the others.
+                case ["other_sheets", quoted, sheets] if not self._settings.sheet:
                     self._quoted_names, self._other_sheets = quoted, sheets
                 case ["note", text]:
                     self.notes.append(text)
@@ -117,7 +129,7 @@ class WorkbookReader(Reader):
         if Question.OTHER_SHEETS not in answers.omissions:
             return
 
-        summary = f"Only the first visible sheet is read, but the workbook also has {self._quoted_names}."
+        summary = _OTHER_SHEETS.format(self._quoted_names)
         known = answers.memory.skipped_cells
         if answers.allows_omissions(Question.OTHER_SHEETS):
             if known is None or Question.OTHER_SHEETS in answers.given:
@@ -128,6 +140,31 @@ class WorkbookReader(Reader):
             summary += " Since the last answer, cells that could identify someone have been added or changed there."
         note = "People who are only on those would still be exported. To import them, copy all rows to one sheet."
         raise QuestionError(make_question(Question.OTHER_SHEETS, summary, note))
+
+    def _ask_about_further_contacts(self) -> None:
+        """Ask once about a sheet that may have opt-outs. A contact that is merely not imported is not sent either."""
+        names = self._find_sheets_with_opt_outs()
+        for name in names:
+            self._answers.omit(Question.OTHER_SHEETS, name)
+        if names and not self._answers.allows_omissions(Question.OTHER_SHEETS):
+            note = "Opt-outs that are only there would be lost. To import them, copy all rows to one sheet."
+            raise QuestionError(make_question(Question.OTHER_SHEETS, _OTHER_SHEETS.format(self._quoted_names), note))
+
+    def _find_sheets_with_opt_outs(self) -> set[str]:
+        id_header = simplify(self.identity.id_header)
+        yes_no_headers = set(map(simplify, self.identity.yes_no_headers))
+        names = set()
+        sheet = ""
+        with closing(self._parse("read_other_sheets", MAX_SAMPLE_ROWS)) as messages:
+            for message in messages:
+                match message:
+                    case ["sheet", name]:
+                        sheet = name
+                    case ["row", values]:
+                        cells = {simplify(str(cell)) for cell in SheetRow(*values).cells}
+                        if id_header in cells and cells & yes_no_headers:
+                            names.add(sheet)
+        return names
 
     def _search_other_sheets(self) -> tuple[set[str], set[int]]:
         """Return the names of the sheets with rows that could identify someone, and the digests of those rows."""

@@ -9,6 +9,7 @@ import posixpath
 import re
 import zipfile
 from collections.abc import Iterator
+from itertools import islice
 from typing import IO, Final, NamedTuple
 from xml.etree.ElementTree import Element, iterparse, parse
 
@@ -74,7 +75,7 @@ def read_sheet(file: IO[bytes], sheet: str | None) -> Iterator[Message]:
     yield from workbook.read_rows(name)
 
 
-def read_other_sheets(file: IO[bytes]) -> Iterator[Message]:
+def read_other_sheets(file: IO[bytes], max_rows: int | None = None) -> Iterator[Message]:
     """Read all sheets but the first visible one, each after a message with its name. Tallies are left out."""
     limit_cpu(MAX_CPU_SECONDS)
     workbook = _Workbook(zipfile.ZipFile(file), file.seek(0, io.SEEK_END))
@@ -83,7 +84,7 @@ def read_other_sheets(file: IO[bytes]) -> Iterator[Message]:
         if name != first:
             yield "sheet", name
             try:
-                yield from workbook.read_rows(name, skips_tallies=True)
+                yield from islice(workbook.read_rows(name, skips_tallies=True), max_rows)
             except Exception:  # noqa: BLE001 - a damaged sheet must not fail the import of another
                 yield "damaged", workbook.get_checksum(name)
 

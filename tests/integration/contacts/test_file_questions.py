@@ -443,6 +443,33 @@ def test_objections_on_another_sheet_wait_and_are_never_read_unasked(tenant: Ten
     assert PrivacyRequest.objects.count() == 1
 
 
+def write_sheets(**sheets: list[list[str]]) -> bytes:
+    workbook = Workbook()
+    del workbook["Sheet"]
+    for name, rows in sheets.items():
+        sheet = workbook.create_sheet(name)
+        for row in rows:
+            sheet.append(row)
+    workbook.save(content := BytesIO())
+    return content.getvalue()
+
+
+def test_contacts_wait_once_for_another_sheet_that_may_have_opt_outs(tenant: Tenant) -> None:
+    january = [["ID", "Do not contact"], ["ann", "no"], ["bo", "no"]]
+    unrelated = {"Gifts": [["ID", "Amount"], ["ann", "5"]], "Totals": [["Do not contact", "Count"], ["no", "2"]]}
+    import_text(tenant, write_sheets(January=january, **unrelated), "--add-fields")
+
+    february = [["February"], ["id", "DO NOT CONTACT"], ["ann", "yes"]]
+    content = write_sheets(January=january, February=february)
+    assert "Opt-outs that are only there" in wait(tenant, content, "--confirm")
+    import_text(tenant, content, "--answer=other_sheets=skip")
+
+    import_text(tenant, write_sheets(January=january, February=[*february, ["bo", "no"]], **unrelated))
+    content = write_sheets(January=january, February=february, March=february)
+    wait(tenant, content)
+    import_text(tenant, content, "--sheet=January")
+
+
 def write_quoted(*ids: str) -> str:
     return 'external_id,Notes\n{},none\nann,"stop\n{},now"\n'.format(*ids)
 
