@@ -100,6 +100,8 @@ class ImportSettings(BaseModel):
     id_column: str | None = None
     columns: dict[str, str] = {}
     """Maps each column header to a field key. A column that maps to an empty key is ignored."""
+    optional_columns: list[str] = []
+    """The folded headers that a feed has gained from merges, and that its other files may therefore lack."""
     column_order: list[str] = []
     """The headers of the columns that share a field with another, in order of preference."""
     field_types: dict[str, FieldType] = {}

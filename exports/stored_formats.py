@@ -69,7 +69,7 @@ DRAFT: Final = Format("draft", version=5, upgrades={3: _use_date_patterns})
 SELECTION: Final = Format("selection", version=4)
 EVIDENCE: Final = Format("delivery evidence", version=7, upgrades={4: _mark_undecided_answer})
 """Database functions also read some keys, through `exports_evidence()`. Those must keep their meaning."""
-IMPORT_SETTINGS: Final = Format("import", version=6)
+IMPORT_SETTINGS: Final = Format("import", version=7)
 
 
 def has_unknown_option(error: ValidationError) -> bool:

@@ -14,7 +14,7 @@ from typing import Any
 from django.apps.registry import Apps
 from django.db import migrations
 from django.db.backends.base.schema import BaseDatabaseSchemaEditor
-from django.db.models import Case, When
+from django.db.models import Case, F, When
 
 Run = dict[str, Any]
 
@@ -30,6 +30,7 @@ COLUMNS = (
     "settings",
     "ignored_columns",
     "risks",
+    "needs_review",
     "created_by",
     "created_at",
 )
@@ -63,6 +64,7 @@ class Draft:
     ignored: Counter[str] = field(default_factory=Counter)
     """How many of its runs ignored each column."""
     ignored_by_name: set[str] = field(default_factory=set)
+    ignored_by_user: set[str] = field(default_factory=set)
 
     def add(self, run: Run, *, with_answers: bool) -> None:
         self.run_ids.append(run["id"])
@@ -74,6 +76,8 @@ class Draft:
         by_name = {name for name, key in run["settings"].get("columns", {}).items() if not key}
         self.ignored.update(by_name.union(run["ignored_columns"]))
         self.ignored_by_name |= by_name
+        if run["needs_review"] or any("would not be updated" in risk["summary"] for risk in run["risks"]):
+            self.ignored_by_user |= by_name
         if with_answers:
             for question, answer in run["settings"].get("answers", {}).items():
                 if answer != "unasked" and question not in self.answers:
@@ -85,6 +89,7 @@ class Draft:
         self.run_ids += older.run_ids
         self.ignored.update(older.ignored)
         self.ignored_by_name |= older.ignored_by_name
+        self.ignored_by_user |= older.ignored_by_user
         self.created_at = older.created_at
         self.last_full_at = self.last_full_at or older.last_full_at
         if self.last["source"] != "console":
@@ -98,6 +103,14 @@ class Draft:
                 self.header.append(name)
                 if name in self.ignored_by_name:
                     self.settings["columns"] = self.settings.get("columns", {}) | {name: ""}
+
+    def forget_undecided(self, guarded_columns: set[tuple[str, str]]) -> None:
+        """Forget that a call has ignored the column of a marked or tested field. That was for its own file."""
+        columns = self.settings.get("columns", {})
+        names = {name for name, key in guarded_columns if columns.get(name) == "" and key not in columns.values()}
+        names -= self.ignored_by_user
+        self.settings["columns"] = {name: key for name, key in columns.items() if name not in names}
+        self.header = [name for name in self.header if name not in names]
 
 
 def read_header(run: Run) -> list[str]:
@@ -145,11 +158,13 @@ class Scope:
         self.has_shared_mappings = target == "contacts"
         self.drafts: list[Draft] = []
         self.lost_rows: defaultdict[str, list[Any]] = defaultdict(list)
+        self.imported: set[tuple[str, str]] = set()
         self._by_key: dict[object, Draft] = {}
         self._last_uploads: dict[frozenset[str], Run] = {}
         self._uploads: list[Run] = []
 
     def add(self, run: Run) -> None:
+        self.imported.update(read_imported(run["settings"]).items())
         self.lost_rows[read_sender(run)] += [risk for risk in run["risks"] if risk["kind"] == "lost_rows"]
         if run["source"] == "console":
             self._last_uploads.setdefault(fold_header(run), run)
@@ -271,6 +286,19 @@ def choose_name(draft: Draft, target: str, taken: set[str]) -> str:
     return name
 
 
+def find_guarded_keys(apps: Apps, tenant_id: Any) -> set[str]:
+    """Return the keys of the marked fields, and of those that a condition of a contract or a schedule tests."""
+    fields = apps.get_model("exports", "ContactField").objects.filter(tenant_id=tenant_id)
+    contracts = apps.get_model("exports", "DestinationContract").objects.filter(destination__tenant_id=tenant_id)
+    schedules = apps.get_model("exports", "Schedule").objects.filter(destination__tenant_id=tenant_id)
+    conditions = [
+        *contracts.filter(id=F("destination__active_contract_id")).values_list("terms__filters", flat=True),
+        *schedules.values_list("selection__rules__conditions", flat=True),
+    ]
+    tested = re.findall(r'"field": "(\w+)"', json.dumps(conditions))
+    return {*tested, *fields.exclude(opt_out_value="").values_list("key", flat=True)}
+
+
 def build_feeds(apps: Apps, _schema_editor: BaseDatabaseSchemaEditor) -> None:
     imports = apps.get_model("exports", "ContactImport").objects
     feeds = apps.get_model("exports", "Feed").objects
@@ -289,9 +317,12 @@ def build_feeds(apps: Apps, _schema_editor: BaseDatabaseSchemaEditor) -> None:
         scope.add_uploads()
         scope.drop_superseded()
 
+        guarded = find_guarded_keys(apps, tenant_id)
         for draft in scope.drafts:
             if scope.has_shared_mappings:
                 draft.recall_ignored()
+                if not draft.last["sync_id"]:
+                    draft.forget_undecided({(name, key) for name, key in scope.imported if key in guarded})
             sender = read_sender(draft.last)
             upload = draft.last_upload or {"name": "", "mode": ""}
             feed = feeds.create(

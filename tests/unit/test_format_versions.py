@@ -35,6 +35,7 @@ PINNED_DIGESTS: Final = {
     ("import", 4): "a1a8ec6e6de92c1c",
     ("import", 5): "75d4ebae3e0b8de4",
     ("import", 6): "ef931567df3f0564",
+    ("import", 7): "e45354e8594b0634",
 }
 
 CONTRACT_TYPES: Final = [Contract, *(get_terms_class(kind) for kind in TransportKind)]

@@ -23,7 +23,7 @@ def check_missing_columns(match: FeedMatch, settings: ImportSettings) -> Risk | 
         return None
 
     before = previous.settings
-    ignored = fold_names(record.settings.columns)
+    ignored = fold_names(record.settings.columns).union(before.optional_columns)
     fields = get_fields(record.tenant_id)
     lost = fields.keys() - settings.columns.values()
     missing = [name for name, key in before.columns.items() if key in lost and fold_name(name) not in ignored]

@@ -106,6 +106,7 @@ class _Finder:
     def __init__(self, record: ContactImport, header: Sequence[str], feeds: list[Feed]) -> None:
         self._record = record
         self._names = fold_names(header)
+        self._ignored = fold_names(record.settings.columns.keys() - record.settings.imported_columns)
         self._feeds = feeds
         self._usable = [feed for feed in feeds if may_get(feed, record)]
         if record.preview_digest:  # The settings that a preview has filled in could fit a feed which it passed over.
@@ -196,7 +197,7 @@ class _Finder:
         needed = set()
         if not may_lack_columns:
             # The call may ignore a column by name, or give its field to a renamed one.
-            dropped = fold_names(given.columns.keys() - given.imported_columns)
+            dropped = self._ignored.union(feed.settings.optional_columns)
             refilled = {"", *given.columns.values()}
             needed = fold_names(name for name, key in feed.settings.columns.items() if key not in refilled) - dropped
         if feed.settings.id_column:
@@ -207,7 +208,7 @@ class _Finder:
 
     def _takes_no_others_column(self, feed: Feed) -> bool:
         """Return whether no other feed imports one of the columns that the file has beyond those of `feed`."""
-        further = self._names - fold_names(feed.header)
+        further = self._names - fold_names(feed.header) - self._ignored
         # An optional key must not part a sender's lines from their feed, so other senders' columns do not count.
         is_own_lines = self._record.settings.is_json_lines and feed.settings.is_json_lines and bool(feed.senders)
         rivals = self._usable if is_own_lines else self._feeds

@@ -2,11 +2,13 @@
 
 from typing import Final
 
+from exports.contacts.fields import get_fields
 from exports.import_settings import REMEMBERED_SETTINGS, ImportSettings
 from exports.imports.feeds.headers import fold_name, fold_names
 from exports.imports.feeds.inheritance import list_answers, list_open_questions
 from exports.imports.feeds.matching import FeedMatch, get_sender
 from exports.imports.mapping.field_uses import find_guarded_keys
+from exports.imports.mapping.headers import match_headers
 from exports.imports.mapping.refusal_hints import hints_at_refusal
 from exports.imports.reading.tables import Table
 from exports.imports.reporting.report import Report
@@ -47,6 +49,7 @@ def _learn(match: FeedMatch, table: Table, report: Report, columns: dict[str, st
     feed.settings = ImportSettings(
         is_json_lines=used.is_json_lines,
         columns=columns,
+        optional_columns=_list_optional(match, columns),
         answers=list_answers(match) | table.answers.used,
         omissions=feed.settings.omissions | table.answers.omissions,
         skipped_cells=feed.settings.skipped_cells if skipped_cells is None else skipped_cells,
@@ -55,9 +58,33 @@ def _learn(match: FeedMatch, table: Table, report: Report, columns: dict[str, st
         **formats,
     )
     expected = [name for name in feed.header if name not in match.header and _may_return(name, used)]
-    feed.header = list(dict.fromkeys([*match.header, *columns, *expected]))
+    undecided = _find_undecided(match, used)
+    feed.header = [name for name in dict.fromkeys([*match.header, *columns, *expected]) if name not in undecided]
     if accepted := [risk for risk in report.risks if risk.kind is RiskKind.LOST_ROWS]:
         feed.accepted_risks = [*feed.accepted_risks, *accepted][-MAX_ACCEPTED_RISKS:]
+
+
+def _list_optional(match: FeedMatch, columns: dict[str, str]) -> list[str]:
+    optional = set(match.feed.settings.optional_columns)
+    if match.record.mode == ImportMode.FULL:
+        optional -= fold_names(match.header)
+    elif match.record.target == ImportTarget.CONTACTS and not (match.is_new or match.record.sync_id):
+        optional |= fold_names(match.further_columns)
+    return sorted(optional & fold_names(name for name, key in columns.items() if key))
+
+
+def _find_undecided(match: FeedMatch, used: ImportSettings) -> set[str]:
+    """Return the new columns that a script has ignored, although they could fill a marked or tested field.
+
+    The feed does not learn them, so that a later file which does not ignore them is asked about.
+    """
+    ignored = [name for name in match.further_columns if used.columns.get(name) == ""]
+    if not ignored or match.record.needs_review or match.record.target != ImportTarget.CONTACTS:
+        return set()
+    mappings = [match_headers(ignored, get_fields(match.record.tenant_id), {})]
+    mappings += [feed.settings.columns for feed in match.others]
+    unfilled = find_guarded_keys(match.record.tenant_id) - set(used.columns.values())
+    return {name for name in ignored if any(mapping.get(name) in unfilled for mapping in mappings)}
 
 
 def _may_return(name: str, used: ImportSettings) -> bool:
@@ -78,7 +105,10 @@ def plan_columns(match: FeedMatch, used: ImportSettings) -> dict[str, str]:
         before = match.feed.settings.columns
         lacking = {name: key for name, key in before.items() if used.is_json_lines and name not in match.header}
         return lacking | columns  # A key that comes back must not count as ignored.
-    return columns if match.record.needs_review else _plan_after_script(match, columns)
+    if match.record.needs_review:
+        return columns
+    undecided = _find_undecided(match, used)
+    return {name: key for name, key in _plan_after_script(match, columns).items() if name not in undecided}
 
 
 def _plan_after_guest(match: FeedMatch, columns: dict[str, str]) -> dict[str, str]:
@@ -104,7 +134,8 @@ def _plan_after_script(match: FeedMatch, columns: dict[str, str]) -> dict[str, s
     named = fold_names(record.settings.columns)
     for name, key in unfilled.items():
         is_absent = name not in match.header and fold_name(name) not in named
-        if is_absent and (not is_whole if key else _may_return(name, record.settings)):
+        may_be_absent = not is_whole or fold_name(name) in match.feed.settings.optional_columns
+        if is_absent and (may_be_absent if key else _may_return(name, record.settings)):
             planned[name] = key
     return planned
 

@@ -457,6 +457,50 @@ def test_call_that_ignores_an_opt_out_does_so_for_its_own_file(shop: LetterShop)
     assert find_left_out(shop) == {0, 5}
 
 
+@pytest.mark.parametrize("upgrades", [False, True])
+def test_first_call_that_ignores_an_opt_out_decides_nothing_for_later_files(
+    shop: LetterShop, *, upgrades: bool
+) -> None:
+    post(shop, write_crm_file(), mode="full")
+    nights = [run_command(shop, write_crm_file(4), "--map=Do not mail=", "--date-order=dmy")]
+    if upgrades:
+        rebuild_feeds()
+    nights.append(run_command(shop, write_crm_file(4), "--map=Do not mail="))
+    assert ([list_kinds(night) for night in nights], nights[0].id in nights[1].feed.imports.in_bulk()) == (
+        [[], []],
+        True,
+    )
+    assert find_left_out(shop) == {0}
+
+    assert list_kinds(run_command(shop, write_crm_file(5))) == ["shared_field"]
+
+
+def test_upgrade_keeps_no_choice_that_was_for_one_file(shop: LetterShop) -> None:
+    run_command(shop, write_crm_file(), "--full")
+    run_command(shop, write_crm_file(), "--map=Do not mail=")
+    rebuild_feeds()
+
+    assert list_kinds(run_command(shop, write_crm_file(5), "--full")) == []
+    assert find_left_out(shop) == {0, 5}
+
+
+def test_column_that_only_merges_bring_may_be_missing_from_other_files(shop: LetterShop) -> None:
+    def with_size(size: str) -> str:
+        return write_crm_file(header=f"{HEADER},Hat size", more=f",{size}")
+
+    nights = [
+        run_command(shop, write_crm_file(), "--full"),
+        run_command(shop, with_size("S"), "--add-fields"),
+        run_command(shop, write_crm_file(5), "--full"),
+        run_command(shop, write_crm_file(5)),
+        run_command(shop, with_size("M")),
+        run_command(shop, with_size("L"), "--full"),
+    ]
+
+    assert [(night.status, night.feed) for night in nights] == [(ImportStatus.COMPLETED, get_crm())] * 6
+    assert "are missing: Hat size" in run_command(shop, write_crm_file(), "--full").detail
+
+
 def test_upload_changes_its_own_feed_after_a_warning(colleague: RoleClient) -> None:
     preview = upload(colleague, ONE_ROW, column_2="", date_order="mdy")
 
