@@ -44,6 +44,7 @@ def test_former_detail_leaves_her_out_without_confirming_her(letter_shop, record
     assert list_matches(letter_shop, request) == {"ann": ("Possible", basis)}
     page = letter_shop.sign_in_as("Privacy officers").get(f"/admin/privacy-requests/{request.id}/")
     assert f"Once had the {reason}" in text_of(page)
+    assert "Found in" not in text_of(page)
     assert receive(letter_shop) == {"bo", "namesake"}
 
 
