@@ -102,6 +102,11 @@ def test_anonymous_request_cannot_make_the_server_parse_a_huge_url(web_client: R
     assert web_client.post(LOGIN, {"login": "olga", "password": "x", "next": url}).status_code == 413
 
 
+@pytest.mark.parametrize("credential", ["9" * 5_000, "["], ids=["long number", "unclosed"])
+def test_unreadable_passkey_returns_to_the_sign_in_page(web_client: RoleClient, credential: str) -> None:
+    assert web_client.post("/admin/account/second-factor/webauthn/login/", {"credential": credential}).url == LOGIN
+
+
 def test_signup_is_closed_and_console_requires_staff(tenant: Tenant, web_client: RoleClient) -> None:
     assert web_client.get("/admin/account/signup/", follow=True).redirect_chain[-1][0].startswith(LOGIN)
     assert signed_in(UserFactory.create(tenants=[tenant], is_staff=False)).get(LIST, follow=True).status_code == 403
