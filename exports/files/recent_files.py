@@ -1,6 +1,7 @@
 """Finds the files that count for "not sent recently"."""
 
 from typing import Final
+from uuid import UUID
 
 from exports.errors import SelectionError
 from exports.files.new_opt_outs import has_new_opt_outs
@@ -27,6 +28,21 @@ WHERE j.tenant_id = %(tenant_id)s AND j.destination_id = ANY (%(partners)s::uuid
   AND NOT EXISTS (SELECT FROM recalls WHERE job_id = j.id AND state = 'Asked')
   AND NOT (is_unfetched AND (stored.deleted_at IS NOT NULL OR stored.expires_at <= clock_timestamp()))
 """
+# Only earlier exports count, or two that leave out each other's partners would both omit a person.
+_OPEN_OFFERS: Final = """
+SELECT j.id FROM export_jobs j
+WHERE j.tenant_id = %(tenant_id)s AND j.destination_id = ANY (%(partners)s::uuid[])
+  AND j.status IN ('Queued', 'Running') AND j.stop_request_id IS NULL
+  AND EXISTS (SELECT FROM links WHERE job_id = j.id AND expires_at > clock_timestamp())
+  AND j.created_at < ALL (SELECT created_at FROM export_jobs
+                          WHERE (tenant_id, delivery_key) = (%(tenant_id)s, %(delivery_key)s)
+                            AND replaces_job_id IS NULL)
+"""
+
+
+def list_open_offers(search: FileSearch) -> list[UUID]:
+    """Return the exports whose partner has a link, but whose file does not exist yet."""
+    return [job_id for (job_id,) in execute(_OPEN_OFFERS, search._asdict())]
 
 
 def find_sent_contacts(search: FileSearch) -> SentContacts:

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
+from itertools import chain
 from typing import Final, NamedTuple
 from uuid import UUID
 
@@ -42,15 +43,17 @@ class SentContacts:
     Attributes:
         attempt_ids: The attempts that sent the files that count.
         blocked_ids: The exports that do not count only because an objection or an opt-out blocks their download.
+        offered: The parts of a `ContactSet` of those whom a partner can still collect with a link.
     """
 
     search: FileSearch
     attempt_ids: frozenset[UUID]
     blocked_ids: Sequence[UUID]
+    offered: Sequence[tuple[int, bytes]] = ()
 
     def compose_passes(self, rule: OneRowPer | None, fields: Fields) -> sql.Composable:
         """Return whether `contact` was in none of the files, and nor was anyone with whom `rule` would merge it."""
-        if not self.attempt_ids:
+        if not (self.attempt_ids or self.offered):
             return sql.SQL("true")
         if rule is None:
             return sql.SQL("NOT ({})").format(self._was_sent)
@@ -69,7 +72,7 @@ class SentContacts:
         # `first_revision` is ignored: a new name at a new address may be a marriage, and nobody may be sent twice.
         union: dict[int, int] = defaultdict(int)
         bitmaps = ExportedContacts.objects.filter(attempt_id__in=self.attempt_ids)
-        for part, members in bitmaps.values_list("part", "members").iterator(chunk_size=500):
+        for part, members in chain(self.offered, bitmaps.values_list("part", "members").iterator(chunk_size=500)):
             union[part] |= int.from_bytes(members)
         return IS_MEMBER.format(
             parts=list(union),

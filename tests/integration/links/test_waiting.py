@@ -1,5 +1,6 @@
 """An export waits for its partner: its emails, its deadline, its cancellation, and what then needs attention."""
 
+import re
 from dataclasses import replace
 from datetime import timedelta
 
@@ -45,11 +46,11 @@ from tests.support.console.pages import (
     text_of,
 )
 from tests.support.constants import ALIASES
-from tests.support.downloads import expire
-from tests.support.factories import HoldFactory, UserFactory
+from tests.support.downloads import expire, read_body
+from tests.support.factories import HoldFactory, RecipientFactory, UserFactory
 from tests.support.links import CONTENT, PIA, LinkShop, pass_time
 from tests.support.privacy import erase, process_requests, suppress
-from tests.support.queries import reload
+from tests.support.queries import get_export, reload
 from tests.support.recovery import recover
 from tests.support.rewinds import REVIEW_URL, finish_review, rewind_database, submit_decisions
 from tests.support.roles import run_as
@@ -507,3 +508,33 @@ def test_audit_finds_a_build_and_a_download_without_a_code(settings, mail_server
         "download_export_invalid",
         "download_not_allowed",
     }
+
+
+def test_not_sent_recently_leaves_out_whom_an_earlier_link_can_still_fetch(shop, partner):
+    terms = {"columns": ["external_id"], "file_name": "{key}.csv"}
+    mailer = RecipientFactory.create(account=partner, tenant=shop.tenant, terms=terms)
+    not_sent = {"not_sent_recently": {"partners": [str(shop.destination.id)], "days": 30}}
+
+    def send():
+        created = shop.crm.post({"destination_id": str(mailer.destination.id), "selection": not_sent})
+        shop.worker.run(job := get_export(created.json()["id"]))
+        return (mailer.inbox / reload(job).expected_file_name).read_text().split()[1:]
+
+    offer = shop.offer(selection={"external_ids": ["ann"]})
+    assert send() == ["bob"]
+    transitions.cancel(offer)
+    assert send() == ["ann", "bob"]
+
+
+@pytest.mark.parametrize("order", [list, reversed])
+def test_earlier_link_keeps_the_people_whom_a_later_one_leaves_out(shop, order):
+    not_sent = {"not_sent_recently": {"partners": [str(shop.destination.id)], "days": 30}}
+    first = shop.offer(selection=not_sent | {"external_ids": ["ann"]}), shop.pia.path, b"external_id\nann\n"
+    second = shop.offer("Summer appeal", selection=not_sent), shop.pia.path, b"external_id\nbob\n"
+
+    for job, path, content in order([first, second]):
+        shop.pia.browser.post(path, {"do": "send"})
+        code = re.search(r"code is (\d{8})", shop.pia.mails[-1].get_content())[1]
+        shop.pia.browser.post(path, {"do": "confirm", "code": code})
+        shop.work(job)
+        assert read_body(shop.pia.browser.post(path, {"do": "download"})) == content
