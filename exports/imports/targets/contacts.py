@@ -22,6 +22,7 @@ from exports.imports.checking.date_orders import OPPOSITES, find_refutation
 from exports.imports.checking.feed_checks import FeedChecks
 from exports.imports.checking.lost_rows import check_lost_rows
 from exports.imports.checking.missing_columns import check_missing_columns
+from exports.imports.checking.new_consents import check_new_consents
 from exports.imports.feeds.inheritance import prepare_mapping
 from exports.imports.mapping.field_uses import find_guarded_keys
 from exports.imports.mapping.headers import make_label
@@ -63,12 +64,14 @@ class ContactImporter(Importer):
 
         report = Report(settings)
         checks = FeedChecks(match, table.sample, settings)
+        marked_before = {key for key, field in get_fields(record.tenant_id).items() if field.opt_out_value}
         self._add_fields(table, report)
         _save_rows(self, table, report, get_write_time(record))
         self._check_date_order(table, report)
 
         report.risks = [*checks.check_guesses(report), *report.risks, *filter(None, [missing])]
         report.further_risks = [*checks.check_new_feed(report), *checks.check_changes()]
+        report.further_risks += check_new_consents(record.tenant_id, report, marked_before)
         if report.lost_rows and not find_guarded_keys(record.tenant_id).isdisjoint(report.columns):
             report.further_risks += check_lost_rows(match, report, "Any opt-outs in them would be lost.")
         table.notes += checks.list_notes()

@@ -501,6 +501,14 @@ def test_column_that_only_merges_bring_may_be_missing_from_other_files(shop: Let
     assert "are missing: Hat size" in run_command(shop, write_crm_file(), "--full").detail
 
 
+def test_few_rows_that_mark_a_consent_say_how_many_lack_it(shop: LetterShop, colleague: RoleClient) -> None:
+    sign_ups = lines("external_id,Marketing consent", "3,yes", "new,yes")
+    warning = f"left out because they have no “Marketing consent”: {PEOPLE - 1}."
+
+    assert warning in read_page(colleague, upload(colleague, sign_ups, name="sign-ups.csv"))
+    assert warning in run_command(shop, sign_ups, "--answer=opt_out:Marketing consent=no:marketing").detail
+
+
 def test_upload_changes_its_own_feed_after_a_warning(colleague: RoleClient) -> None:
     preview = upload(colleague, ONE_ROW, column_2="", date_order="mdy")
 

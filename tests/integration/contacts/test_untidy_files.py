@@ -82,7 +82,8 @@ def test_report_of_objections_names_garbled_lines(tenant: Tenant) -> None:
 def test_false_is_offered_as_empty_but_stays_in_a_consent(manager: RoleClient, tenant: Tenant) -> None:
     rows = [["ID", "Street2", "Consent", "Credit"], [1, "Flat 2", False, 5], [2, False, False, False]]
     content = samples.xlsx_file(rows)
-    assert "Cells that contain false were read as text" in import_text(tenant, content, "--check", "--add-fields")
+    preview = import_text(tenant, content, "--check", "--add-fields", "--answer=opt_out:Consent=none")
+    assert "Cells that contain false were read as text" in preview
     url = submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile("odoo.xlsx", content), mode="merge").url
     run_imports()
 
