@@ -26,6 +26,7 @@ MAX_ATTACHMENTS: Final = 200
 
 _COLUMNS: Final = ("notice_id", "notice_kind", "notice_action", "notice_purposes", "notice_files", "notice_escaped")
 _PHONE_NUMBER: Final = re.compile(r"\+[0-9 ()./-]+")
+_KEEP_BLOCKING: Final = "You may keep what you need so that nobody is contacted again, such as an entry on a stop list."
 _ABOUT_TABLE: Final = (
     "The attached table has a row for each record, with the values that you received and what we ask of you. "
     "Match the values that are filled in. If notice_escaped names a column, ignore that value's first apostrophe."
@@ -117,7 +118,7 @@ def _describe_demands(demands: Sequence[Demand]) -> Iterator[str]:
         else:
             is_erasure = demand.kind == RequestKind.ERASURE
             cause = f"We have erased the data of {people} that you received from us" if is_erasure else objection
-            yield f"{cause}. Please delete it and inform anyone you have passed it to."
+            yield f"{cause}. Please delete it and inform anyone you have passed it to. {_KEEP_BLOCKING}"
 
 
 def _describe(content: Content) -> str:

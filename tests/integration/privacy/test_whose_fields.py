@@ -233,3 +233,14 @@ def test_husband_is_not_said_to_have_her_number_as_his_own(letter_shop):
     request = record_over_rest(letter_shop, external_id="ann", phone=hers)
 
     assert [match["found_in"] for match in read(letter_shop, request)["matches"]] == [["phone"], ["spouse_phone"]]
+
+
+def test_search_does_not_take_her_own_number_for_her_husbands(letter_shop):
+    header = "ID,First name,Last name,Phone,Spouse phone"
+    upload(
+        letter_shop, header, "max,Max,Adler,+447400123456,+447400123457", "ann,Ann,Adler,+447400123457,+447400123456"
+    )
+
+    found = post(letter_shop, "privacy-requests/search/", name="Max Adler", phone="+447400123456").json()["matches"]
+
+    assert {match["external_id"]: match["found_in"] for match in found} == {"max": ["phone"], "ann": ["spouse_phone"]}
