@@ -23,7 +23,9 @@ def check_missing_columns(match: FeedMatch, settings: ImportSettings) -> Risk | 
         return None
 
     before = previous.settings
-    ignored = fold_names(record.settings.columns).union(before.optional_columns)
+    ignored = fold_names(record.settings.columns)
+    if not (record.needs_review or record.sync_id):  # The feed forgets a column that a reviewed mapping lacks.
+        ignored.update(before.optional_columns)
     fields = get_fields(record.tenant_id)
     lost = fields.keys() - settings.columns.values()
     missing = [name for name, key in before.columns.items() if key in lost and fold_name(name) not in ignored]

@@ -10,6 +10,7 @@ from exports.imports.feeds.matching import FeedMatch, get_sender
 from exports.imports.mapping.field_uses import find_guarded_keys
 from exports.imports.mapping.headers import match_headers
 from exports.imports.mapping.refusal_hints import hints_at_refusal
+from exports.imports.reading.aliases import simplify
 from exports.imports.reading.tables import Table
 from exports.imports.reporting.report import Report
 from exports.models import ImportMode, ImportSource, ImportTarget
@@ -65,11 +66,17 @@ def _learn(match: FeedMatch, table: Table, report: Report, columns: dict[str, st
 
 
 def _list_optional(match: FeedMatch, columns: dict[str, str]) -> list[str]:
-    optional = set(match.feed.settings.optional_columns)
+    before = match.feed.settings
+    optional = set(before.optional_columns)
     if match.record.mode == ImportMode.FULL:
         optional -= fold_names(match.header)
     elif match.record.target == ImportTarget.CONTACTS and not (match.is_new or match.record.sync_id):
-        optional |= fold_names(match.further_columns)
+        # A column that takes the place of a necessary one is necessary too.
+        replaced = {
+            key for name, key in before.columns.items() if columns.get(name) != key and fold_name(name) not in optional
+        }
+        gained = columns.keys() - before.imported_columns
+        optional |= fold_names(name for name in gained if columns[name] not in replaced)
     return sorted(optional & fold_names(name for name, key in columns.items() if key))
 
 
@@ -78,7 +85,9 @@ def _find_undecided(match: FeedMatch, used: ImportSettings) -> set[str]:
 
     The feed does not learn them, so that a later file which does not ignore them is asked about.
     """
-    ignored = [name for name in match.further_columns if used.columns.get(name) == ""]
+    # Only the call's own choice is repeated each night. An answer or an inherited choice would be lost.
+    named = set(map(simplify, match.record.settings.columns.keys() - used.opt_out_answers.keys()))
+    ignored = [name for name in match.further_columns if used.columns.get(name) == "" and simplify(name) in named]
     if not ignored or match.record.needs_review or match.record.target != ImportTarget.CONTACTS:
         return set()
     mappings = [match_headers(ignored, get_fields(match.record.tenant_id), {})]

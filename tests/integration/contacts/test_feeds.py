@@ -501,6 +501,79 @@ def test_column_that_only_merges_bring_may_be_missing_from_other_files(shop: Let
     assert "are missing: Hat size" in run_command(shop, write_crm_file(), "--full").detail
 
 
+def test_column_that_a_merge_renames_stays_necessary(shop: LetterShop) -> None:
+    run_command(shop, write_crm_file(), "--full")
+    renamed = write_crm_file(header=HEADER.replace("Do not mail", "Flag"))
+    assert run_command(shop, renamed, "--map=Flag=do_not_mail").feed == get_crm()
+
+    without = lines("external_id,company,Born", *(f"{number},Firm,03/04/1991" for number in range(PEOPLE)))
+    assert "are missing: Flag" in run_command(shop, without, "--full").detail
+
+
+def test_column_that_merges_first_bring_unused_may_be_missing_too(shop: LetterShop) -> None:
+    with_size = write_crm_file(header=f"{HEADER},Hat size", more=",S")
+    run_command(shop, write_crm_file(), "--full")
+    run_command(shop, with_size)
+    run_command(shop, with_size, "--add-fields")
+
+    assert list_kinds(run_command(shop, write_crm_file(5), "--full")) == []
+
+
+def test_upload_is_warned_of_a_lost_column_that_an_earlier_upload_added(colleague: RoleClient) -> None:
+    confirm(colleague, upload(colleague, write_crm_file(header=f"{HEADER},Do not call", more=",No")))
+
+    assert "are missing: Do not call" in read_page(colleague, upload(colleague, write_crm_file()))
+
+
+def test_answer_about_a_column_lasts_although_another_feed_imports_one_of_that_name(shop: LetterShop) -> None:
+    run_command(shop, lines("id,Suppress", "5,Yes"), "--feed=Bureau", "--map=Suppress=do_not_mail")
+    orders = lines("external_id,Suppress", "6,No")
+    assert list_kinds(run_command(shop, orders, "--feed=Shop", "--answer=opt_out:Suppress=none", "--confirm")) == []
+
+    assert list_kinds(run_command(shop, orders, "--feed=Shop")) == []
+
+
+def test_new_feed_goes_on_ignoring_what_its_template_ignores(shop: LetterShop) -> None:
+    orders = lines("external_id,notes,Flag", "6,Called,No")
+    post(shop, orders, columns=json.dumps({"Flag": ""}))
+    run_command(shop, lines("id,Flag", "5,Yes"), "--feed=Bureau", "--map=Flag=do_not_mail")
+
+    nights = [post(shop, lines("external_id,Flag", "6,No")) for _ in range(2)]
+
+    assert [(list_kinds(night), night.feed) for night in nights] == [([], nights[0].feed)] * 2
+
+
+@pytest.mark.parametrize("feed", [(), ("--feed=Shop",)])
+@pytest.mark.parametrize("upgrades", [False, True])
+def test_same_ignore_every_night_never_waits(shop: LetterShop, feed: tuple[str, ...], *, upgrades: bool) -> None:
+    post(shop, write_crm_file(), mode="full")
+    nights = [run_command(shop, WEB_SHOP, "--add-fields", "--map=Do not mail=", *feed)]
+    if upgrades:
+        rebuild_feeds()
+    nights += [run_command(shop, WEB_SHOP, "--map=Do not mail=", *feed) for _ in range(2)]
+
+    assert [list_kinds(night) for night in nights] == [[]] * 3
+    assert nights[1].feed == nights[2].feed
+
+
+def test_same_ignore_of_a_key_never_waits(shop: LetterShop) -> None:
+    run_command(shop, write_crm_file(), "--full")
+    rows = [{"external_id": "5", "Do not mail": True}, {"external_id": "6"}, {"external_id": "7", "Do not mail": True}]
+
+    nights = [post(shop, json.dumps(row), JSON_LINES, columns=json.dumps({"Do not mail": ""})) for row in rows]
+
+    assert [(list_kinds(night), night.feed) for night in nights] == [([], nights[0].feed)] * 3
+    assert list_kinds(post(shop, json.dumps(rows[0]), JSON_LINES)) != []
+
+
+def test_users_choice_to_ignore_an_undecided_column_lasts(shop: LetterShop, colleague: RoleClient) -> None:
+    post(shop, write_crm_file(), mode="full")
+    run_command(shop, WEB_SHOP, "--add-fields", "--map=Do not mail=")
+    confirm(colleague, change_mapping(colleague, run_command(shop, WEB_SHOP), column_2=""))
+
+    assert list_kinds(run_command(shop, WEB_SHOP)) == []
+
+
 def test_few_rows_that_mark_a_consent_say_how_many_lack_it(shop: LetterShop, colleague: RoleClient) -> None:
     sign_ups = lines("external_id,Marketing consent", "3,yes", "new,yes")
     warning = f"left out because they have no “Marketing consent”: {PEOPLE - 1}."
