@@ -52,6 +52,13 @@ class ContactSet:
                 bits = self._get_part(part)
             bits[(number & 0xFFFF) >> 3] |= 1 << (number & 7)
 
+    def add_word(self, index: int, word: int) -> None:
+        """Add the contact `64 * index + n` for each bit n that is set in `word`, a signed 64-bit number."""
+        part, first = divmod(64 * index, PART_SIZE)
+        bits = self._get_part(part)
+        (old,) = struct.unpack_from("<q", bits, first // 8)
+        struct.pack_into("<q", bits, first // 8, old | word)
+
     def _fill(self, part: int, first: int, count: int) -> None:
         """Set `count` consecutive bits in one part of the bitmap, starting at bit `first`."""
         bits = self._get_part(part)

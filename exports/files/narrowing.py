@@ -3,6 +3,7 @@
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta
+from typing import Final
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
@@ -21,7 +22,10 @@ from exports.files.sent_contacts import FileSearch, SentContacts
 from exports.files.source import ContactQuery
 from exports.models import Selection
 from exports.models.for_policy import find_for_policy
-from exports.sql import execute
+from exports.sql import Row, execute
+
+# A number for each of five million contacts would take hundreds of megabytes to unpack.
+_WORDS: Final = sql.SQL("SELECT id >> 6, bit_or(1::bigint << (id & 63)::int) FROM ({}) selected GROUP BY 1")
 
 
 def load_query(
@@ -36,33 +40,33 @@ def load_query(
 
 
 def apply_selection(query: ContactQuery, selection: Selection | None, delivery_key: str = "") -> ContactQuery:
-    query = _narrow(query, selection, delivery_key)
+    """If the selection counts an open link, this reads all contacts."""
+    query = apply_without_links(query, selection, delivery_key)
     if query.sent is None:
         return query
     offered = ContactSet()
     for job_id in list_open_offers(query.sent.search):
         # An offer whose selection is no longer valid will be rejected, and so reaches nobody.
         with suppress(SelectionError):
-            offered.add(_foresee_contacts(job_id, query.fields))
+            for index, word in _foresee_contacts(job_id, query.fields):
+                offered.add_word(index, word)
     return replace(query, sent=replace(query.sent, offered=tuple(offered)))
 
 
-def _foresee_contacts(job_id: UUID, fields: Fields) -> bytes:
-    """Return, for `ContactSet.add()`, whom an export would have if it were built now and no other offer were open."""
+def _foresee_contacts(job_id: UUID, fields: Fields) -> list[Row]:
+    """Return, as words of a `ContactSet`, whom an export would have if it were built now and no other link counted."""
     export = find_for_policy(job_id)
     contract = read_contract(export.contract_id) if export else None
     if export is None or contract is None:
-        return b""
+        return []
     job = export.job
     day = find_file_time(job, contract, export).date()
     selection = Selection.objects.get(id=export.selection_id) if export.selection_id else None
-    query = _narrow(ContactQuery(job.tenant_id, contract, fields, day=day), selection, job.delivery_key)
-    numbers = sql.SQL("encode(string_agg(int8send(contact.id), ''), 'hex')")
-    ((digits,),) = execute(query.select(numbers).as_string(), prepare=False)
-    return str(digits or "").encode()
+    query = apply_without_links(ContactQuery(job.tenant_id, contract, fields, day=day), selection, job.delivery_key)
+    return execute(_WORDS.format(query.select(sql.SQL("contact.id"))).as_string(), prepare=False)
 
 
-def _narrow(query: ContactQuery, selection: Selection | None, delivery_key: str) -> ContactQuery:
+def apply_without_links(query: ContactQuery, selection: Selection | None, delivery_key: str) -> ContactQuery:
     if selection is None:
         return query
     return replace(

@@ -77,10 +77,10 @@ class _Asker:
     def ask(self, requests: Mapping[Destination, CreationRequest | None]) -> list[SelectionAnswer]:
         """Answer for each partner, with the selection of the given request if there is one."""
         queries = []
-        for destination, request in requests.items():
-            with suppress(SelectionError):  # Its answer says so.
-                queries.append(self._make_query(destination, request))
         try:
+            for destination, request in requests.items():
+                with suppress(SelectionError):  # Its answer says so.
+                    queries.append(self._make_query(destination, request))
             self._explainer.prefetch(queries)
         except OperationalError:
             return [SelectionAnswer(*asked, problem=_TOO_SLOW) for asked in requests.items()]

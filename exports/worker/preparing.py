@@ -7,6 +7,7 @@ the export's row.
 """
 
 import logging
+from contextlib import nullcontext
 from dataclasses import dataclass
 from functools import partial
 from typing import Final, assert_never, cast
@@ -37,6 +38,7 @@ from exports.transports.base import Transfer, get_transport
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
 from exports.worker.progress import Phase
+from exports.worker.rechecks import reading_all_contacts
 
 logger = logging.getLogger(__name__)
 
@@ -116,14 +118,19 @@ def _end_unprepared(attempt: Attempt, error: Exception) -> None:
 
 
 def _load_narrowed_query(attempt: Attempt) -> ContactQuery | None:
-    if attempt.selection is None:
+    selection = attempt.selection
+    if selection is None:
         return None
     job = attempt.job
     contract = attempt.contract.with_values(attempt.export.column_values)
     day = attempt.file_time.date()
-    return attempt.read(
-        lambda: load_query(job.tenant_id, contract, attempt.selection, day=day, delivery_key=job.delivery_key)
-    )
+
+    def load() -> ContactQuery:
+        # Finding whom an open link would get can take as long as counting a file's rows.
+        with reading_all_contacts() if selection.not_sent_recently else nullcontext():
+            return load_query(job.tenant_id, contract, selection, day=day, delivery_key=job.delivery_key)
+
+    return attempt.read(load)
 
 
 def _build_file(attempt: Attempt, query: ContactQuery | None) -> ExportFile:

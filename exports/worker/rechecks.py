@@ -7,6 +7,8 @@ A hold waits for a person instead while another export of the same mailing may h
 """
 
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from datetime import timedelta
 from typing import Final, cast
 from uuid import UUID
@@ -54,14 +56,23 @@ def run() -> None:
     if not holds:
         return
     deadline = time.monotonic() + MAX_RUN_SECONDS
-    with waiting_longer(MAX_COUNT_SECONDS):
-        for hold in holds:
-            started_at = time.monotonic()
-            if started_at > deadline:
-                return
-            _postpone(hold, RETRY_AFTER)  # If the check raises an exception, the other holds come first next time.
-            _update_or_end_hold(hold)
-            _postpone(hold, REST_FACTOR * timedelta(seconds=time.monotonic() - started_at))
+    for hold in holds:
+        started_at = time.monotonic()
+        if started_at > deadline:
+            return
+        _postpone(hold, RETRY_AFTER)  # If the check raises an exception, the other holds come first next time.
+        _update_or_end_hold(hold)
+        _postpone(hold, REST_FACTOR * timedelta(seconds=time.monotonic() - started_at))
+
+
+@contextmanager
+def reading_all_contacts() -> Iterator[None]:
+    """Open a transaction with the settings of a build, whose statements may each take `MAX_COUNT_SECONDS`."""
+    with waiting_longer(MAX_COUNT_SECONDS), transaction.atomic():
+        for name, value in _SETTINGS.items():
+            execute("SELECT set_config(%(name)s, %(value)s, true)", {"name": name, "value": value})
+        yield
+        transaction.set_rollback(True)  # The block only reads.
 
 
 def _update_or_end_hold(hold: Hold) -> None:
@@ -120,10 +131,8 @@ def _find_current_findings(export: ExportForPolicy) -> list[Finding] | None:
     selection = Selection.objects.get(id=export.selection_id) if export.selection_id else None
     day = find_file_time(job, contract, export).date()
     terms = contract.with_values(export.column_values)
-    query = load_query(job.tenant_id, terms, selection, day=day, delivery_key=job.delivery_key)
-    with transaction.atomic():
-        for name, value in _SETTINGS.items():
-            execute("SELECT set_config(%(name)s, %(value)s, true)", {"name": name, "value": value})
+    with reading_all_contacts():
+        query = load_query(job.tenant_id, terms, selection, day=day, delivery_key=job.delivery_key)
         counts = count_file(query, job.destination_id)
     return find_unaccepted_findings(job, contract, counts, selection)
 

@@ -17,7 +17,7 @@ from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
 from exports.files.list_conditions import load_lists
-from exports.files.narrowing import apply_selection
+from exports.files.narrowing import apply_without_links
 from exports.files.received import find_unwritable, writes_any_value
 from exports.files.source import ContactQuery
 from exports.models import ContactStore, Destination, ExportJob, IdentifierList, Schedule, Selection
@@ -172,7 +172,7 @@ def _find_fault(
 
     if selection:
         try:
-            query = apply_selection(query, selection, delivery_key)
+            query = apply_without_links(query, selection, delivery_key)
             query.validate()
         except SelectionError:
             return _Fault.SELECTION

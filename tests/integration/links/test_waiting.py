@@ -6,14 +6,16 @@ from datetime import timedelta
 
 import pytest
 from django.core.management import call_command
-from django.db import connections
+from django.db import OperationalError, connections
 
 from exports.actions.holds import EndHoldRequest, end_hold
+from exports.admin.exports.remedies import find_remedies
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
-from exports.files import sizes
+from exports.files import narrowing, sizes
 from exports.files.source import ContactQuery
 from exports.models import (
+    Contact,
     Destination,
     Download,
     ExportJob,
@@ -28,6 +30,8 @@ from exports.models import (
 from exports.notifications import watch
 from exports.operations.prometheus import Gauges
 from exports.queries.attention import find_queued_for
+from exports.queries.explanations import explain_for_partners
+from exports.queries.history import load_histories
 from exports.queue import collection, holds
 from exports.queue.policy import Allow, PolicyHold
 from exports.sql import execute
@@ -538,3 +542,40 @@ def test_earlier_link_keeps_the_people_whom_a_later_one_leaves_out(shop, order):
         shop.pia.browser.post(path, {"do": "confirm", "code": code})
         shop.work(job)
         assert read_body(shop.pia.browser.post(path, {"do": "download"})) == content
+
+
+@pytest.fixture
+def later_export(shop, partner):
+    """Return a queued export to another partner, whose only contact an open link would get."""
+    terms = {"columns": ["external_id"], "file_name": "{key}.csv"}
+    mailer = RecipientFactory.create(account=partner, tenant=shop.tenant, terms=terms)
+    shop.offer()
+    selection = {"not_sent_recently": {"partners": [str(shop.destination.id)], "days": 30}, "external_ids": ["ann"]}
+    created = shop.crm.post({"destination_id": str(mailer.destination.id), "selection": selection})
+    return get_export(created.json()["id"])
+
+
+def test_worker_has_time_to_foresee_whom_a_link_would_get(shop, later_export, monkeypatch):
+    limits = []
+    foresee = narrowing._foresee_contacts
+
+    def note_limit(*arguments):
+        limits.extend(execute("SHOW statement_timeout")[0])
+        return foresee(*arguments)
+
+    monkeypatch.setattr(narrowing, "_foresee_contacts", note_limit)
+    shop.worker.run(later_export)
+    run_as("worker", rechecks.run)
+
+    assert limits == [f"{rechecks.MAX_COUNT_SECONDS}s"] * 2
+
+
+def test_pages_survive_if_a_links_contacts_cannot_be_read_in_time(later_export, monkeypatch):
+    def time_out(*_):
+        raise OperationalError
+
+    monkeypatch.setattr(narrowing, "_foresee_contacts", time_out)
+
+    answers = explain_for_partners(Contact.objects.get(external_id="ann"))
+    assert [answer.problem for answer in answers if answer.request] == ["The contacts could not be read in time."]
+    assert find_remedies([*load_histories(ExportJob.objects.filter(id=later_export.id)).values()]) == {}

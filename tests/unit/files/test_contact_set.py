@@ -30,3 +30,14 @@ def test_bitmap_contains_exactly_the_added_numbers(blocks: list[list[int]]) -> N
         if byte >> bit & 1
     }
     assert found == {number for block in blocks for number in block}
+
+
+@given(st.lists(st.integers(0, 3 * PART_SIZE) | st.just(63)))
+def test_words_give_the_same_bitmap_as_numbers(numbers: list[int]) -> None:
+    by_word, by_number = ContactSet(), ContactSet()
+    for number in numbers:
+        index, bit = divmod(number, 64)
+        by_word.add_word(index, -(2**63) if bit == 63 else 2**bit)
+        by_number.add(b"%016x" % number)
+
+    assert list(by_word) == list(by_number)
