@@ -72,7 +72,7 @@ def web_port(stack: Stack, spool: Path, settings: Any) -> Iterator[int]:
 @pytest.fixture
 def caddy_port(web_port: int, tmp_path: Path) -> Iterator[int]:
     port = find_free_port()
-    (rule,) = re.findall(r"```text\n([^`]*reverse_proxy[^`]*)```", (BASE_DIR / "docs/guides/install.md").read_text())
+    rule, *_ = re.findall(r"```text\n([^`]*reverse_proxy[^`]*)```", (BASE_DIR / "docs/guides/install.md").read_text())
     rule = rule.replace("exports.example.org", f"http://{LOOPBACK}:{port}").replace(":8000\n", f":{web_port}\n")
     (tmp_path / "Caddyfile").write_text(rule.replace("{\n", f"{{\nadmin off\ndefault_bind {LOOPBACK}\n", 1))
     command = [require_program("caddy"), "run", "--config", str(tmp_path / "Caddyfile")]
