@@ -1,19 +1,15 @@
 """Decides about an export that is allowed to start, but whose partner must first come for it."""
 
-from django.db import OperationalError, transaction
+from django.db import OperationalError
 
 from exports.database.lost_response import Failure, classify_failure
-from exports.database.sessions import waiting_longer
 from exports.errors import SelectionError
-from exports.files.names import find_file_time
-from exports.files.narrowing import load_query
 from exports.files.sizes import find_size_problem
 from exports.models import Link, Selection
 from exports.models.for_policy import ExportForPolicy
 from exports.queue.collection import hold_unless_wanted
 from exports.queue.policy import Allow, Decision, PolicyHold, Reject
-from exports.sql import execute
-from exports.worker.rechecks import MAX_COUNT_SECONDS
+from exports.worker.counting import load_waiting_query, reading_all_contacts
 
 
 def await_partner(export: ExportForPolicy, selection: Selection | None, allowed: Allow, worker_id: str) -> Decision:
@@ -28,13 +24,9 @@ def await_partner(export: ExportForPolicy, selection: Selection | None, allowed:
 
 def _foresee_failure(export: ExportForPolicy, selection: Selection | None, allowed: Allow) -> str:
     """Return why the file could not be built or stored, which its partner would otherwise be the first to learn."""
-    job = export.job
-    contract = allowed.contract.with_values(export.column_values)
-    day = find_file_time(job, contract, export).date()
     try:
-        with waiting_longer(MAX_COUNT_SECONDS), transaction.atomic():
-            execute("SELECT set_config('statement_timeout', %(limit)s, true)", {"limit": f"{MAX_COUNT_SECONDS}s"})
-            query = load_query(job.tenant_id, contract, selection, day=day, delivery_key=job.delivery_key)
+        with reading_all_contacts():
+            query = load_waiting_query(export, allowed.contract, selection)
             return find_size_problem(query, query.count())
     except SelectionError as error:
         return str(error)

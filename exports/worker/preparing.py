@@ -37,8 +37,8 @@ from exports.support.stop_signal import StopReason
 from exports.transports.base import Transfer, get_transport
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
+from exports.worker.counting import reading_all_contacts
 from exports.worker.progress import Phase
-from exports.worker.rechecks import reading_all_contacts
 
 logger = logging.getLogger(__name__)
 

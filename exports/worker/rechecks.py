@@ -7,8 +7,6 @@ A hold waits for a person instead while another export of the same mailing may h
 """
 
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
 from datetime import timedelta
 from typing import Final, cast
 from uuid import UUID
@@ -21,11 +19,7 @@ from exports.actor_names import ActorKind
 from exports.background.backlogs import Backlog
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
-from exports.database.sessions import waiting_longer
 from exports.errors import SelectionError
-from exports.files import builder, deltas
-from exports.files.names import find_file_time
-from exports.files.narrowing import load_query
 from exports.files.review import count_file
 from exports.files.safety import Finding
 from exports.models import ExportJob, Hold, Selection
@@ -35,11 +29,10 @@ from exports.queries.findings import find_unaccepted_findings
 from exports.queries.mailings import find_possible_deliveries, load_mailing
 from exports.queue.holds import MAINTENANCE, MAX_HOLDS_PER_RUN, hold_for_review
 from exports.queue.policy import has_link_expired
-from exports.sql import execute
 from exports.states import TERMINAL
+from exports.worker.counting import load_waiting_query, reading_all_contacts
 
 MAX_RUN_SECONDS: Final = 2.0
-MAX_COUNT_SECONDS: Final = 100
 REST_FACTOR: Final = 50
 """A hold is checked again after this many times the duration of its last check, which bounds the load it causes."""
 RETRY_AFTER: Final = timedelta(minutes=10)
@@ -48,7 +41,6 @@ OVERTAKEN: Final = "Another export to this partner has been started or sent sinc
 SAFETY_HOLDS: Final = Backlog(
     Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None), Coalesce("retry_at", F("created_at"))
 )
-_SETTINGS: Final = builder.SETTINGS | deltas.SETTINGS | {"statement_timeout": f"{MAX_COUNT_SECONDS}s"}
 
 
 def run() -> None:
@@ -63,16 +55,6 @@ def run() -> None:
         _postpone(hold, RETRY_AFTER)  # If the check raises an exception, the other holds come first next time.
         _update_or_end_hold(hold)
         _postpone(hold, REST_FACTOR * timedelta(seconds=time.monotonic() - started_at))
-
-
-@contextmanager
-def reading_all_contacts() -> Iterator[None]:
-    """Open a transaction with the settings of a build, whose statements may each take `MAX_COUNT_SECONDS`."""
-    with waiting_longer(MAX_COUNT_SECONDS), transaction.atomic():
-        for name, value in _SETTINGS.items():
-            execute("SELECT set_config(%(name)s, %(value)s, true)", {"name": name, "value": value})
-        yield
-        transaction.set_rollback(True)  # The block only reads.
 
 
 def _update_or_end_hold(hold: Hold) -> None:
@@ -129,11 +111,8 @@ def _find_current_findings(export: ExportForPolicy) -> list[Finding] | None:
         return None
     job = export.job
     selection = Selection.objects.get(id=export.selection_id) if export.selection_id else None
-    day = find_file_time(job, contract, export).date()
-    terms = contract.with_values(export.column_values)
     with reading_all_contacts():
-        query = load_query(job.tenant_id, terms, selection, day=day, delivery_key=job.delivery_key)
-        counts = count_file(query, job.destination_id)
+        counts = count_file(load_waiting_query(export, contract, selection), job.destination_id)
     return find_unaccepted_findings(job, contract, counts, selection)
 
 

@@ -37,7 +37,7 @@ from exports.queue.policy import Allow, PolicyHold
 from exports.sql import execute
 from exports.states import Status
 from exports.transports.stored import downloading
-from exports.worker import link_offers, rechecks
+from exports.worker import counting, rechecks
 from tests.support import transitions
 from tests.support.audit import find_violations, run_audit
 from tests.support.console.pages import (
@@ -168,7 +168,7 @@ def test_file_that_would_be_too_large_gets_no_link(shop, monkeypatch):
 
 
 def test_link_goes_out_although_the_rows_cannot_be_counted_in_time(shop, monkeypatch):
-    monkeypatch.setattr(link_offers, "MAX_COUNT_SECONDS", 0.2)
+    monkeypatch.setattr(counting, "MAX_COUNT_SECONDS", 0.2)
     monkeypatch.setattr(ContactQuery, "count", lambda _: execute("SELECT pg_sleep(10)"))
 
     shop.offer()
@@ -567,7 +567,7 @@ def test_worker_has_time_to_foresee_whom_a_link_would_get(shop, later_export, mo
     shop.worker.run(later_export)
     run_as("worker", rechecks.run)
 
-    assert limits == [f"{rechecks.MAX_COUNT_SECONDS}s"] * 2
+    assert limits == [f"{counting.MAX_COUNT_SECONDS}s"] * 2
 
 
 def test_pages_survive_if_a_links_contacts_cannot_be_read_in_time(later_export, monkeypatch):
