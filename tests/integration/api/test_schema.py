@@ -47,7 +47,6 @@ DOCUMENT = json.loads(json.dumps(SchemaGenerator().get_schema(public=True), defa
 HARD_TO_GUESS = {"tenant", "default_country", "columns", "encoding"}
 """The query parameters whose generated values are almost never valid."""
 DEFAULT_SEED = 20_260_401
-"""With it, the few requests of the short run include a successful one for each operation."""
 OPERATIONS = [(path, method) for path, methods in DOCUMENT["paths"].items() for method in methods]
 INVALID_TOKENS = ("", "Token ", "Token x", "Bearer abc", "Token " + "é" * 9, "Token a b")
 CHECKS = [
@@ -169,14 +168,15 @@ def fuzz(
         send_request()
 
     # Ensure that valid requests reached the action, and that invalid requests reached validation.
-    assert statuses & ({200, 201, 204, 409} if mode is GenerationMode.POSITIVE else {400, 404}), (
-        operation.label,
-        statuses,
-    )
+    expected = {200, 201, 204, 409} if mode is GenerationMode.POSITIVE else {400, 404}
+    assert statuses & expected, (operation.label, statuses)
 
 
 def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataObject) -> None:
-    """Rewrite a fuzzed API request so that it usually refers to existing objects."""
+    """Rewrite a fuzzed API request so that it usually refers to existing objects.
+
+    This must make each operation's simplest request succeed. The others change with the constants in the source.
+    """
     # Hypothesis favors the first choice, so that must be the one that lets a request succeed.
     usually = st.sampled_from([True, True, True, True, False])
     for name in case.path_parameters or {}:
@@ -210,7 +210,7 @@ def _make_body_valid(case: Any, known_ids: dict[str, list[str]], data: st.DataOb
         case.body["email"] = "zoe@example.org"
         for name in ("contacts", "rejected_contacts", "phone", "street", "postal_code"):
             case.body.pop(name, None)
-    valid = {"question": "encoding", "expected_version": 1}
+    valid = {"question": "encoding", "answer": "utf-8", "preview_digest": "0", "expected_version": 1}
     case.body |= {name: valid[name] for name in valid.keys() & case.body.keys()}
     if "is_same_person" in case.body:
         case.body["contact"] = int(known_ids["match"][0])
