@@ -123,7 +123,7 @@ FAULTS = {
     ),
     "a near match is sent": Fault(
         patch.object(Person, "list_lookups", _look_up_only_exact_values),
-        seed=12,
+        seed=18,
         report="I15: the objectors .* are not left out",
     ),
     "a near match is linked": Fault(
@@ -181,7 +181,7 @@ FAULTS = {
         report="I15: the objectors .* were sent",
     ),
     "a file that was only stored counts as received": Fault(
-        patch_function("exports_never_left", "d.kind = 'download'", "false"),
+        patch_function("exports_never_left", "public.exports_has_trait(d.kind, 'stores_files')", "false"),
         seed=1,
         report="I11: a notice reveals",
     ),

@@ -85,11 +85,12 @@ def test_deleted_contact_shows_the_values_that_are_retained(shop):
     assert {each["value"] for each in contact["former_values"]} == {"ann", "ann@old.example", "ann@new.example"}
 
 
-def test_new_holder_of_an_id_learns_nothing_about_the_earlier_one(shop):
+@pytest.mark.parametrize("is_vouched_for", [False, True])
+def test_new_holder_of_an_id_learns_nothing_about_the_earlier_one(shop, is_vouched_for):
     stranger = {"given_name": "Cy", "family_name": "Cole", "email": "cy@example.org", "phone": "", "street": ""}
     save_contacts(shop.tenant.id, {"ann": stranger})
 
-    data = post(shop, PATH, email="cy@example.org").json()
+    data = post(shop, PATH, email="cy@example.org", always_same_person=is_vouched_for).json()
 
     (contact,) = data["contacts"]
     assert (contact["former_values"], contact["former_email_count"]) == ([], 0)

@@ -7,6 +7,7 @@ from django.core.management import CommandError
 
 from exports.choices import FieldType
 from exports.contacts.fields import get_fields
+from exports.contacts.matching.doubts import MAX_DOUBTS
 from exports.import_settings import AUTOMATIC
 from exports.imports.targets.field_changes import request_conversion, request_deletion
 from exports.models import Contact, ContactImport, FeedEvent, Selection
@@ -198,12 +199,16 @@ def test_several_matches_are_refused_and_a_named_contact_is_erased(letter_shop):
 
 
 @pytest.mark.parametrize("record", [record_in_console, record_over_rest])
-def test_waiting_erasure_keeps_her_out_when_the_crm_clears_her_number(letter_shop, record):
-    upload(letter_shop, f"{NAMED},Phone", "ann,Ann,Adler,+44 113 496 0002", "bo,Bo,Berg,+44 113 496 0003")
+@pytest.mark.parametrize("count", [0, MAX_DOUBTS + 1], ids=["her own", "too many former holders to be a doubt"])
+def test_waiting_erasure_keeps_her_out_when_the_crm_clears_her_number(letter_shop, record, count):
+    former_holders = [f"lodger{number}" for number in range(count)]
+    rows = [f"{key},Cy,Cole,+44 113 496 0002" for key in former_holders]
+    upload(letter_shop, f"{NAMED},Phone", *rows, "ann,Ann,Adler,+44 113 496 0002", "bo,Bo,Berg,+44 113 496 0003")
+    update(letter_shop, f"{NAMED},Phone", "bo,Bo,Berg,", *(f"{key},Cy,Cole," for key in former_holders))
     record(letter_shop, "Erasure", phone="+44 113 496 0002")
     update(letter_shop, f"{NAMED},Phone", "ann,Ann,Adler,")
 
-    assert receive(letter_shop) == {"bo"}
+    assert receive(letter_shop) == {"bo", *former_holders}
 
 
 def test_objection_by_phone_still_reaches_the_partner(letter_shop):
