@@ -142,6 +142,14 @@ def test_mark_of_a_field_also_protects_a_contact_that_is_already_deleted(shop, k
     assert list_states(shop, record_over_rest(shop, external_id="ann")) == ["Confirmed"]
 
 
+def test_built_in_email_erases_nobody_unasked_once_it_is_someone_elses(shop):
+    mark(shop, "email", is_someone_elses=True)
+
+    record_over_rest(shop, "Erasure", **LETTER, **OWN_EMAIL)
+
+    assert (list_stored(), receive(shop)) == ({"ann", "bo"}, {"bo"})
+
+
 def test_search_says_which_match_each_file_contained(shop):
     receive(shop)
     update(shop, "ID,First name,Last name,Landline", "max,Max,Adler,+44 7400 123456")
