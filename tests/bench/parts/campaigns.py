@@ -1,8 +1,12 @@
-"""Benchmarks "not sent recently" and limits, by the CPU time of a build."""
+"""Benchmarks "not sent recently" and limits, by the CPU time of a build, and by the wait for their preview."""
 
+import time
 from collections.abc import Iterator
+from statistics import median
 from typing import Any
 from uuid import UUID, uuid4
+
+from django.test import override_settings
 
 from exports.contacts.conditions import HOUSEHOLD, OneRowPer
 from exports.files.builder import build
@@ -18,6 +22,7 @@ from tests.bench.contacts import load_contacts
 from tests.bench.crm_file import HEADER
 from tests.bench.parts.layouts import LARGE_SHARE, get_cpu_seconds
 from tests.bench.results import Figure, compare
+from tests.support.console.pages import EVERYONE, EXPORTS, sign_in_with_all_roles, submit_form
 from tests.support.contracts import make_contract
 from tests.support.factories import DestinationFactory, ExportFactory
 
@@ -48,6 +53,34 @@ def run(bench: Bench) -> Iterator[Figure]:
         for name, selection, unit, terms, limit in cases:
             costs = [(measure(selection, {}), measure({}, terms)) for _ in range(bench.rounds)]
             yield compare(name, f"times {unit} CPU time", costs, at_most=limit)
+    yield from _measure_previews(bench)
+
+
+def _measure_previews(bench: Bench) -> Iterator[Figure]:
+    """Time "New export" for all contacts, where each statement must end within the console's timeout."""
+    tenant = load_contacts(bench, bench.sizes.contacts)
+    partner_id = _add_earlier_files(tenant)
+    recently = {"sent_to": partner_id, "sent_days": 30}
+    best = {"max_rows": 5_000, "limit_by": "-birthday"}
+    households = {"merge_by": "postal-household"}
+    cases = {
+        "everyone": {},
+        "not sent recently": recently,
+        "the best 5,000": best,
+        "households": households,
+        "all three": recently | best | households,
+    }
+    with override_settings(ALLOWED_HOSTS=["testserver"]):
+        user = sign_in_with_all_roles(tenant)
+        for name, terms in cases.items():
+            seconds = []
+            for _ in range(bench.rounds):
+                start = time.monotonic()
+                page = submit_form(user, f"{EXPORTS}start/?destination={partner_id}", **EVERYONE | terms)
+                seconds.append(time.monotonic() - start)
+            assert page.status_code == 200, page.status_code
+            detail = "too slow to be shown" if "There is no preview" in page.text else ""
+            yield Figure(f"preview: {name}", median(seconds), "s", detail=detail)
 
 
 def _limit(rows: int, prefer: str = "") -> dict[str, Any]:
