@@ -12,9 +12,9 @@ from functools import cache, partial
 from pathlib import Path
 from typing import IO, Final
 
-import xlsxwriter
-from xlsxwriter.exceptions import FileCreateError, FileSizeError
-from xlsxwriter.format import Format
+lazy import xlsxwriter
+lazy from xlsxwriter.exceptions import FileCreateError, FileSizeError
+lazy from xlsxwriter.format import Format
 
 from exports.choices import FieldType
 from exports.compat.sheet_rows import close_row_file

@@ -63,4 +63,4 @@ def test_idle_worker_loads_neither_the_console_nor_the_code_of_imports(stack, sp
 
     modules = set(done.stdout.split())
     assert "exports.operations.prometheus" in modules, done.stderr
-    assert modules.isdisjoint({"exports.admin.base.views", "exports.imports.runner"})
+    assert modules.isdisjoint({"exports.admin.base.views", "exports.imports.runner", "xlsxwriter"})
