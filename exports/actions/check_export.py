@@ -16,7 +16,7 @@ from exports.errors import SelectionError
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.narrowing import load_query
 from exports.files.received import find_unwritable
-from exports.files.review import count_file
+from exports.files.review import count_file, previewing
 from exports.files.safety import COUNTING_CHECKS, Check
 from exports.files.sizes import find_size_problem
 from exports.files.source import ContactQuery
@@ -62,7 +62,8 @@ def load_new_query(
 ) -> ContactQuery:
     """Return the query of a new export's file. `terms` is the contract with the export's own values."""
     day = (not_before or timezone.now()).astimezone(ZoneInfo(terms.time_zone)).date()
-    return load_query(partner.tenant_id, terms, selection, day=day, delivery_key=derive_delivery_key(job_id))
+    with previewing():
+        return load_query(partner.tenant_id, terms, selection, day=day, delivery_key=derive_delivery_key(job_id))
 
 
 def check_export(
@@ -83,7 +84,8 @@ def check_export(
             if query.is_narrowed:
                 audit_count(actor, partner, query)
             forecast.is_rounded = query.is_narrowed and not may_view_contacts
-            _add_counts(forecast, job, query, mailing.selection)
+            with previewing():
+                _add_counts(forecast, job, query, mailing.selection)
         except SelectionError as error:  # The contract no longer fits the tenant's fields or lists.
             forecast.rejections.append(str(error))
     return forecast

@@ -5,7 +5,7 @@ write could commit later. To find out whether the write was applied, the caller 
 session of the lost connection. Only then may the caller read the row again (invariant I6).
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import datetime
@@ -13,7 +13,7 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 import psycopg
-from django.db import DEFAULT_DB_ALIAS, OperationalError, connections
+from django.db import DEFAULT_DB_ALIAS, OperationalError, connections, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from exports.compat.driver_connection import open_driver_connection
@@ -123,6 +123,16 @@ def waiting_longer(statement_seconds: float) -> Iterator[None]:
         yield
     finally:
         _apply_response_timeout(raw, default_seconds)
+
+
+@contextmanager
+def reading_for(statement_seconds: float, settings: Mapping[str, str]) -> Iterator[None]:
+    """Give a block that only reads its own limit for each statement, and further PostgreSQL settings."""
+    with waiting_longer(statement_seconds), transaction.atomic():
+        for name, value in {**settings, "statement_timeout": f"{statement_seconds}s"}.items():
+            execute("SELECT set_config(%(name)s, %(value)s, true)", {"name": name, "value": value})
+        yield
+        transaction.set_rollback(True)  # This restores the settings for the rest of a caller's transaction.
 
 
 def get_session(using: str) -> DatabaseSession | None:

@@ -1,20 +1,23 @@
 """Shows what a file would contain now, with the SQL of a real build."""
 
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from typing import Final
 from uuid import UUID
 
+from exports.database.sessions import reading_for
 from exports.files import deltas
 from exports.files.counts import BuildCounts
 from exports.files.exclusions import describe_idle_exclusions
 from exports.files.preview import MAX_LISTED_CONTACTS
 from exports.files.received import find_overlong, show_row
-from exports.files.source import ContactQuery, ContactReference, read_statistics
+from exports.files.source import LARGE_MEMORY, ContactQuery, ContactReference, read_statistics
 from exports.models import Contact
 
 PAGE_SIZE: Final = 25
 MAX_LISTED_MEMBERS: Final = 5
 MAX_LISTED_GROUPS: Final = 5
+MAX_PREVIEW_SECONDS: Final = 30
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +55,11 @@ class Review:
     @property
     def last_row(self) -> int:
         return self.first_row + len(self.rows) - 1
+
+
+def previewing() -> AbstractContextManager[None]:
+    """Let a request rank all contacts, which can take longer than other requests may. The block must not write."""
+    return reading_for(MAX_PREVIEW_SECONDS, LARGE_MEMORY)
 
 
 def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Review:

@@ -10,12 +10,13 @@ from typing import Final
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
-from django.db import OperationalError, transaction
+from django.db import OperationalError
 from django.db.models import Q
 
 from exports.choices import Operator
 from exports.contacts.conditions import ANNIVERSARIES, Condition, ConditionGroup, FilterEntry, walk
 from exports.contracts.versions import read_contract
+from exports.database.sessions import reading_for
 from exports.errors import SelectionError
 from exports.files.narrowing import load_query
 from exports.files.review import count_file
@@ -26,7 +27,6 @@ from exports.models import ContactImport, ImportStatus, RunOutcome, Schedule, Sy
 from exports.models.base import ClockTimestamp
 from exports.queries.findings import list_findings
 from exports.queries.mailings import Mailing
-from exports.sql import execute
 
 logger = logging.getLogger(__name__)
 
@@ -51,11 +51,9 @@ def find_empty_outcome(schedule: Schedule, due_at: datetime) -> RunOutcome | Non
     day = due_at.astimezone(ZoneInfo(contract.time_zone)).date()
     terms = contract.with_values(schedule.column_values)
     try:
-        with transaction.atomic():
-            execute("SELECT set_config('statement_timeout', %(limit)s, true)", {"limit": f"{MAX_QUERY_SECONDS}s"})
+        with reading_for(MAX_QUERY_SECONDS, {}):
             query = load_query(partner.tenant_id, terms, schedule.selection, day=day)
             outcome = _explain_if_empty(query, schedule, counts_anniversaries=counts_anniversaries)
-            transaction.set_rollback(True)  # This restores the timeout for the rest of the caller's transaction.
     except (OperationalError, SelectionError) as error:
         logger.info("empty_day_unknown", extra={"schedule_id": str(schedule.id), "error_type": type(error).__name__})
         return None

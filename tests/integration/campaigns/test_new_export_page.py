@@ -4,15 +4,18 @@ import re
 
 import pytest
 
-from exports.files import source
+from exports.files import review, source
 from exports.models import AuditEntry, ExportJob
+from exports.sql import execute
 from tests.support.campaigns import Charity
 from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_with_all_roles, submit_form, text_of
 from tests.support.console.query_plans import capture_queries
 from tests.support.constants import ALIASES
+from tests.support.people import post
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
+OPERATORS = "Export operators"
 MANY = "id,total\n" + "".join(f"S{n:03},{n}\n" for n in range(300))
 
 
@@ -49,10 +52,41 @@ def test_preview_ranks_the_contacts_once_for_its_counts_and_once_for_its_first_r
     assert len([query for query in queries if "WINDOW ranking" in query.text]) == rankings
 
 
+@pytest.mark.parametrize("entrance", ["preview", "rounded count", "check"])
+def test_ranking_may_take_longer_than_another_requests_statement(charity, monkeypatch, entrance):
+    limits = set()
+
+    def note_limit(statements):
+        limits.update(execute("SHOW statement_timeout"))
+        return source.read_statistics(statements)
+
+    monkeypatch.setattr(review, "read_statistics", note_limit)
+
+    if entrance == "check":
+        post(charity, "exports/", destination_id=str(charity.destination.id), check=True)
+    else:
+        user = sign_in_with_all_roles(charity.tenant) if entrance == "preview" else charity.sign_in_as(OPERATORS)
+        submit(charity, user, max_rows=2)
+
+    assert limits == {(f"{review.MAX_PREVIEW_SECONDS}s",)}
+
+
+def test_export_can_start_although_its_preview_takes_too_long(charity, monkeypatch):
+    monkeypatch.setattr(review, "MAX_PREVIEW_SECONDS", 0.5)
+    monkeypatch.setattr(review, "read_statistics", lambda _: execute("SELECT pg_sleep(10)"))
+    user = sign_in_with_all_roles(charity.tenant)
+
+    page = submit(charity, user, max_rows=2)
+    user.post(page.context["form_url"], fields_of(page) | {"confirmed": "yes"})
+
+    assert "There is no preview: the contacts could not be read in time." in text_of(page)
+    assert ExportJob.objects.count() == 1
+
+
 def test_user_who_may_not_view_contacts_gets_an_audited_and_rounded_total(partner, local_worker):
     charity = Charity(partner, local_worker, MANY)
     charity.send(limit={"rows": 77})
-    operator = charity.sign_in_as("Export operators")
+    operator = charity.sign_in_as(OPERATORS)
 
     terms = {"sent_to": charity.destination.id, "sent_days": 30, "max_rows": 500, "limit_by": "-total"}
     page = text_of(submit(charity, operator, **terms))
@@ -74,7 +108,7 @@ def test_user_who_may_not_view_contacts_gets_an_audited_and_rounded_total(partne
     ],
 )
 def test_equal_terms_are_the_same_people_unless_they_exclude_each_other(charity, first, second, asks):
-    operator = charity.sign_in_as("Export operators")
+    operator = charity.sign_in_as(OPERATORS)
     ids = {"own": charity.destination.id, "other": charity.add_partner("Call centre").id}
 
     for terms in (first, second):
@@ -86,7 +120,7 @@ def test_equal_terms_are_the_same_people_unless_they_exclude_each_other(charity,
 
 def test_run_again_keeps_the_terms(charity):
     job = charity.export(selection=charity.not_sent(days=7) | {"limit": {"rows": 2, "prefer": "total", "lowest": True}})
-    operator = charity.sign_in_as("Export operators")
+    operator = charity.sign_in_as(OPERATORS)
 
     shown = fields_of(operator.get(f"{EXPORTS}{job.id}/again/", follow=True))
 
