@@ -22,7 +22,7 @@ from tests.bench.contacts import load_contacts
 from tests.bench.crm_file import HEADER
 from tests.bench.parts.layouts import LARGE_SHARE, get_cpu_seconds
 from tests.bench.results import Figure, compare
-from tests.support.console.pages import EVERYONE, EXPORTS, sign_in_with_all_roles, submit_form
+from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_with_all_roles
 from tests.support.contracts import make_contract
 from tests.support.factories import DestinationFactory, ExportFactory
 
@@ -57,7 +57,7 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 
 def _measure_previews(bench: Bench) -> Iterator[Figure]:
-    """Time "New export" for all contacts, where each statement must end within the console's timeout."""
+    """Time "New export" for all contacts, where each statement must end within the preview's timeout."""
     tenant = load_contacts(bench, bench.sizes.contacts)
     partner_id = _add_earlier_files(tenant)
     recently = {"sent_to": partner_id, "sent_days": 30}
@@ -72,11 +72,13 @@ def _measure_previews(bench: Bench) -> Iterator[Figure]:
     }
     with override_settings(ALLOWED_HOSTS=["testserver"]):
         user = sign_in_with_all_roles(tenant)
+        url = f"{EXPORTS}start/?destination={partner_id}"
         for name, terms in cases.items():
+            values = fields_of(user.get(url)) | EVERYONE | terms
             seconds = []
             for _ in range(bench.rounds):
                 start = time.monotonic()
-                page = submit_form(user, f"{EXPORTS}start/?destination={partner_id}", **EVERYONE | terms)
+                page = user.post(url, values)
                 seconds.append(time.monotonic() - start)
             assert page.status_code == 200, page.status_code
             detail = "too slow to be shown" if "There is no preview" in page.text else ""

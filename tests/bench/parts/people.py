@@ -172,4 +172,5 @@ def _time_recordings(tenant: Tenant, count: int) -> Iterator[float]:
 def _remove_requests(bench: Bench) -> None:
     with bench.session() as admin:
         admin.execute("TRUNCATE privacy_requests, list_entries, list_matches CASCADE")
-        admin.execute("DELETE FROM contact_imports WHERE target = 'list'; DELETE FROM lists")
+        admin.execute("DELETE FROM contact_imports WHERE target = 'list'; DELETE FROM feeds WHERE target = 'list'")
+        admin.execute("DELETE FROM lists")
