@@ -33,10 +33,16 @@ TABLES = {
     "capacity": (
         Row("CPU time per export, on loopback", "end_to_end", "loopback: CPU per export"),
         Row("CPU time per export, 100 ms away", "end_to_end", "100 ms: CPU per export"),
-        Row("Commits per export, 100 ms away", "end_to_end", "100 ms: commits per export"),
         Row("Time until an idle installation starts an export, p99", "latency", "idle, p99"),
         Row("The same, at half of the measured capacity", "latency", "at half *"),
         Row("Response to a cancellation at that load, p99", "cancel", "response at half *"),
+    ),
+    "campaigns": (
+        Row("Not sent recently", "campaigns", "not sent recently"),
+        Row("The same, with one row per household", "campaigns", "the same for households"),
+        Row("A tenth of the contacts, by date", "campaigns", "a tenth, by date"),
+        Row("The preview of a plain file", "campaigns", "preview: everyone"),
+        Row("The preview of the best 5,000 households that were not sent recently", "campaigns", "preview: all three"),
     ),
     "matching": (
         Row("FEBRL 4: found by a register", "matching", "FEBRL 4, register: left out"),
@@ -65,6 +71,16 @@ BESIDE_PLAIN_TASK = {
     "CPU time per export": "CPU time per export",
 }
 SENDERS = ("this application", "the plain task")
+MOVERS = {
+    "A former address, in a file": "former address, in a file",
+    "A former address, in a single request": "former address",
+    "A former number": "former number",
+    "A number in a note": "labelled number",
+    "An email address in a note": "labelled email",
+    "A present number": "present number",
+    "An outsider's number that a contact has dropped": "outsider with a dropped number",
+}
+MOVER_COUNTS = ("objectors sent", "strangers left out", "strangers confirmed")
 REPORT = Path(__file__).with_name("reports") / "report.json"
 
 
@@ -75,6 +91,7 @@ def publish(file: Path, docs: Path = DOCS) -> None:
     blocks = {name: _render_rows(rows, results) for name, rows in TABLES.items()}
     blocks["missed targets"] = _render_missed(results)
     blocks["plain task"] = _render_plain_task(results)
+    blocks["movers"] = _render_movers(results)
     measured = {result.part for result in results if result.is_complete}
     blocks["run"] = _describe_run(report)
     if missing := [part for part in parts.ALL if part not in measured]:
@@ -92,7 +109,7 @@ def _describe_run(report: dict[str, Any]) -> str:
     machine = report["machine"]
     sizes = report["sizes"]
     return (
-        f"These figures come from one run of `make bench` with version {report['release']}, "
+        f"These figures come from `make bench` with version {report['release']}, "
         f"{sizes['contacts']:,} contacts and uploads of {sizes['megabytes']:,} MiB. "
         f"The machine ran {machine['system']} and Python {machine['python']}, with "
         f"{machine['cores']} logical processors and {machine['memory_gb']} GB of memory."
@@ -122,6 +139,14 @@ def _render_plain_task(results: Sequence[PartResult]) -> str:
             cells.append(f"**{figure.format_value()}** ({figure.detail})" if figure else "not measured")
         lines.append(cells)
     return format_table(("", *map(str.capitalize, SENDERS)), lines)
+
+
+def _render_movers(results: Sequence[PartResult]) -> str:
+    lines = []
+    for label, group in MOVERS.items():
+        figures = [find_figure(results, "movers", f"{group}: {count}") for count in MOVER_COUNTS]
+        lines.append([label, *(figure.format_value() if figure else "not measured" for figure in figures)])
+    return format_table(("The objection gives", *map(str.capitalize, MOVER_COUNTS)), lines)
 
 
 def _render_missed(results: Sequence[PartResult]) -> str:

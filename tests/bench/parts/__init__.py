@@ -23,7 +23,7 @@ TITLES = {
     "packing": "Compressing and encrypting",
     "upload": "Uploading over SFTP",
     "bucket": "Uploading to S3",
-    CONSOLE: "The console, with three years of history",
+    CONSOLE: "The console",
 }
 """What each part measures, in the order in which they run.
 

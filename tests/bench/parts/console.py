@@ -94,6 +94,7 @@ PAGE_TITLES = {
     "attention": "the page Needs attention",
     "attention_count": "the count beside Needs attention",
     "audit_log_download": "downloading the audit log",
+    "exportjob_download": "downloading all exports",
     "health": "the health page",
 }
 FILTER_TITLES = {
