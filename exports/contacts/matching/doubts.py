@@ -33,6 +33,8 @@ _UNLIKELY_FORMER: Final = {
     IdentifierKind.POSTAL: MatchKind.UNLIKELY_FORMER_ADDRESS,
 }
 FORMER_HOLDERS: Final = frozenset({*_FORMER.values(), *_UNLIKELY_FORMER.values()})
+_LASTING: Final = frozenset({MatchKind.NEAR, MatchKind.MENTION})
+"""The doubts that outlast the detail that raised them."""
 
 
 def may_have_moved(person: Person, directory: Directory) -> bool:
@@ -112,7 +114,7 @@ def find_moved(person: Person, records: Iterable[Record], known: AbstractSet[Ide
         basis = person.links[record.number].basis if record.number in person.links else None
         if basis is MatchKind.NAMESAKE and not known.isdisjoint(record.get(IdentifierKind.NAME)):
             found[record.number] = MatchKind.NAMESAKE
-        elif basis in {MatchKind.NEAR, MatchKind.MENTION} and not known.isdisjoint(_list_holder_keys(record)):
+        elif basis in _LASTING and not known.isdisjoint(_list_holder_keys(record)):
             found[record.number] = basis
     return found
 
@@ -120,17 +122,14 @@ def find_moved(person: Person, records: Iterable[Record], known: AbstractSet[Ide
 def keep_moved(person: Person, earlier: Person, moved: AbstractSet[int], directory: Directory) -> None:
     """Keep out the contacts that were doubtful until they `moved`, unless the person has been found (rule 3).
 
-    A move does not show that "Annie Adler" is not the Ann who wrote, and neither does the removal of her email
-    address from a text field. `moved` has ID hashes.
+    A move does not show that "Annie Adler" is not the Ann who wrote, and neither does the removal of the email
+    address or number that she gave. `moved` has ID hashes.
     """
     if person.get_numbers(LinkState.CONFIRMED) or person.get_numbers(LinkState.LINKED):
         return
-    lasting = {MatchKind.NEAR}
-    if IdentifierKind.EMAIL in get_kinds(person.sources[ENTERED]):  # A number in a text field does not last.
-        lasting.add(MatchKind.MENTION)
     for record in directory.get_records(earlier.links.keys() - person.links.keys()):
         link = earlier.links[record.number]
-        if link.basis in lasting and record.id_hash in moved:
+        if link.basis in _LASTING and record.id_hash in moved:
             person.links[record.number] = link
             person.learn(DOUBTED, list_copy_keys(record))
 

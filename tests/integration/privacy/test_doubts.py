@@ -169,13 +169,14 @@ def test_contact_that_comes_after_the_request_is_left_out(letter_shop, details, 
 
 
 def test_mention_is_noticed_when_it_is_the_only_changed_cell(letter_shop):
-    record_over_rest(letter_shop, **PHONE)
-    update(letter_shop, "ID,Notes", "ann,none", "bo,none")
+    upload(letter_shop, "ID,Email", "ann,ann@example.org")
+    record_over_rest(letter_shop, email="ann@example.org", **PHONE)
+    update(letter_shop, "ID,Notes", "cy,none", "bo,none")
 
-    update(letter_shop, "ID,Notes", "ann,+44 113 496 0002", "bo,none")
+    update(letter_shop, "ID,Notes", "cy,+44 113 496 0002", "bo,none")
     assert receive(letter_shop) == {"bo"}
-    update(letter_shop, "ID,Notes", "ann,left", "bo,none")
-    assert receive(letter_shop) == {"ann", "bo"}
+    update(letter_shop, "ID,Notes", "cy,left", "bo,none")
+    assert receive(letter_shop) == {"bo", "cy"}
 
 
 @pytest.mark.parametrize("record", [record_over_rest, record_by_file])
@@ -191,6 +192,23 @@ def test_contact_stays_out_when_her_address_leaves_its_text_field(letter_shop, r
     assert receive(letter_shop) == {"bo"}
 
     update(letter_shop, header, "ann,Cole,none")
+    assert receive(letter_shop) == {"ann", "bo"}
+
+
+@pytest.mark.soak_except("Phone*rest", "Notes*file")
+@pytest.mark.parametrize("record", [record_in_console, record_over_rest, record_by_file])
+@pytest.mark.parametrize(("column", "cell"), [("Phone", "0113 496 0002"), ("Notes", "Mobile: +44 113 496 0002")])
+def test_contact_stays_out_until_a_decision_when_the_crm_clears_her_loose_number(letter_shop, record, column, cell):
+    header = f"ID,Last name,{column}"
+    upload(letter_shop, header, f"ann,Adler,{cell}", "bo,Berg,")
+    record(letter_shop, **PHONE)
+
+    update(letter_shop, header, "ann,Adler,")
+    PrivacyRequest.objects.update(is_stale=True)
+    update(letter_shop, "ID,City", "ann,Leeds")
+    assert receive(letter_shop) == {"bo"}
+
+    decide_all(letter_shop, PrivacyRequest.objects.get(), is_same_person=False)
     assert receive(letter_shop) == {"ann", "bo"}
 
 
