@@ -3,8 +3,10 @@
 import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, Final
 
+from django.db import OperationalError
+from psycopg.errors import QueryCanceled
 from rest_framework.exceptions import ValidationError
 
 from exports.actions import create_export as creation
@@ -16,6 +18,8 @@ from exports.files.selections import build_selection
 from exports.files.typed_values import check_joined_values
 from exports.models import Destination, ExportJob, Selection
 from exports.queries.mailings import Mailing
+
+CHECK_TOO_SLOW: Final = "The contacts could not be counted in time. You can start the export without a check."
 
 
 class NewExport:
@@ -60,9 +64,15 @@ class NewExport:
         # A script may use one name again and again.
         mailing = Mailing(self.destination, self.selection, values, name, is_new=True, routine_of=self.actor)
         not_before = self.body.get("not_before")
-        return check_export(
-            mailing, self.actor, self.job_id, not_before=not_before, may_view_contacts=may_view_contacts
-        )
+        try:
+            return check_export(
+                mailing, self.actor, self.job_id, not_before=not_before, may_view_contacts=may_view_contacts
+            )
+        except OperationalError as error:
+            if not isinstance(error.__cause__, QueryCanceled):
+                raise
+            # It must not look like an outage, after which a client would repeat the slow count.
+            raise ValidationError({"check": [CHECK_TOO_SLOW]}) from error
 
     def _check_conditions(self) -> None:
         requested = self.body["selection"]

@@ -127,7 +127,7 @@ def waiting_longer(statement_seconds: float) -> Iterator[None]:
 
 @contextmanager
 def reading_for(statement_seconds: float, settings: Mapping[str, str]) -> Iterator[None]:
-    """Give a block that only reads its own limit for each statement, and further PostgreSQL settings."""
+    """Run a block with its own statement timeout and settings, in a transaction that is always rolled back."""
     with waiting_longer(statement_seconds), transaction.atomic():
         for name, value in {**settings, "statement_timeout": f"{statement_seconds}s"}.items():
             execute("SELECT set_config(%(name)s, %(value)s, true)", {"name": name, "value": value})

@@ -75,7 +75,7 @@ With IN or ANY, a planner whose statistics do not know the tenant would search a
 MAX_INSPECTED_ROWS: Final = 1_000
 
 LARGE_MEMORY: Final = {"work_mem": "64MB"}
-"""PostgreSQL settings for a build that sorts all selected contacts for "one row per", or hashes a list."""
+"""PostgreSQL settings for a query that sorts all selected contacts for "one row per", or hashes a list."""
 
 # OFFSET 0 keeps the planner from repeating a subquery's expressions wherever their results are used.
 _JUDGED: Final = sql.SQL("""

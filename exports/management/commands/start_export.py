@@ -38,6 +38,7 @@ OPTIONS: Final = {
     "selection": "--selection",
     "column_values": "--value",
     "not_before": "--not-before",
+    "check": "--check",
 }
 """What the command calls each field of the API's request."""
 GOES_ON: Final = "Only the waiting has ended: a started export goes on. To wait again, repeat the same command."

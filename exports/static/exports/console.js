@@ -25,6 +25,7 @@
     const REFRESH_MS = 5000;
     const MAX_REFRESH_MS = 60000;
     const TIMEOUT_MS = 15000;
+    const PREVIEW_TIMEOUT_MS = 120000; // The server may take 30 seconds for each of a preview's queries.
     const PREVIEW_DELAY_MS = 400;
     const RESUBMIT_DELAY_MS = 5000;
     const MAX_UNDATED_MS = 45000;
@@ -180,21 +181,34 @@
         }
     }
 
+    /* Returns the page that the server answers with, or null. */
+    function fetchPreview(url, body) {
+        const options = { method: "POST", body, signal: AbortSignal.timeout(PREVIEW_TIMEOUT_MS) };
+        return fetch(url, options).then(parse).catch(() => null);
+    }
+
     function enablePreview(form) {
+        const ids = form.dataset.preview.split(" ");
         let latest;
+        let inFlight;
         form.addEventListener("input", () => {
             clearTimeout(latest);
             for (const button of document.querySelectorAll("[data-fallback]")) {
                 Object.assign(button, { textContent: button.dataset.fallback, value: button.dataset.value });
             }
             const timer = latest = setTimeout(async () => {
+                for (const id of ids) document.getElementById(id)?.setAttribute("aria-busy", "true");
+                // The server finishes an abandoned preview too, and a few slow ones would take all of its threads.
+                await inFlight;
+                if (timer !== latest) return; // superseded by later input
                 const body = new FormData(form);
                 body.set("preview", "yes");
-                const options = { method: "POST", body, signal: AbortSignal.timeout(TIMEOUT_MS) };
-                const page = await fetch(form.getAttribute("action") ?? location.href, options).then(parse).catch(() => null);
-                if (timer !== latest) return; // superseded by later input
-                for (const id of form.dataset.preview.split(" ")) {
+                inFlight = fetchPreview(form.getAttribute("action") ?? location.href, body);
+                const page = await inFlight;
+                if (timer !== latest) return;
+                for (const id of ids) {
                     const region = document.getElementById(id);
+                    region?.removeAttribute("aria-busy");
                     const fresh = page?.getElementById(id);
                     if (region?.dataset.key && (!fresh || fresh.dataset.key === region.dataset.key)) continue;
                     const hasFocus = region === document.activeElement;
@@ -213,8 +227,7 @@
         const body = new URLSearchParams(input);
         body.set("edit", "restore");
         main.inert = true;
-        const options = { method: "POST", body, signal: AbortSignal.timeout(TIMEOUT_MS) };
-        const page = await fetch(location.href, options).then(parse).catch(() => null);
+        const page = await fetchPreview(location.href, body);
         if (page?.querySelector("form[data-restore]")) {
             // Unlike innerHTML, a fragment runs its scripts.
             main.replaceChildren(document.createRange().createContextualFragment(page.querySelector("main").innerHTML));

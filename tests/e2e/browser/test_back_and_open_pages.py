@@ -159,6 +159,30 @@ def test_button_drops_its_number_when_the_selection_changes(owner: BrowserTab) -
     expect(page.locator("#start")).to_have_text("Start the export")
 
 
+@pytest.mark.usefixtures("printer")
+def test_slow_preview_is_awaited_and_not_joined_by_more(owner: BrowserTab) -> None:
+    page = owner.open(START)
+    page.clock.install()
+    held = []
+    page.route("**/start/**", lambda route: held.append(route))  # noqa: PLW0108 - Playwright marks its handler
+    with page.expect_request("**/start/**"):
+        list_ids(page, "C-0")
+
+    for ids in ("C-0\nC-1", "C-0\nC-1\nC-2"):
+        page.get_by_label("Contact IDs").fill(ids)
+        page.clock.run_for(REFRESH_MS)
+    expect(page.locator("#counts")).to_have_attribute("aria-busy", "true")
+    assert len(held) == 1
+
+    with page.expect_request("**/start/**"):
+        held[0].continue_()
+    page.clock.run_for(WINDOW_MS)
+    held[1].continue_()
+
+    expect(page.locator("#start")).to_have_text("Send 3 rows")
+    expect(page.locator("[aria-busy]")).to_have_count(0)
+
+
 @pytest.mark.soak
 def test_back_after_a_second_file_starts_no_third(owner: BrowserTab, printer: Destination) -> None:
     page = owner.open(repeat_url(ExportFactory.create(destination=printer, completed=True)))

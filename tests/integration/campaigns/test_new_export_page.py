@@ -83,6 +83,15 @@ def test_export_can_start_although_its_preview_takes_too_long(charity, monkeypat
     assert ExportJob.objects.count() == 1
 
 
+def test_check_that_takes_too_long_does_not_ask_for_a_retry(charity, monkeypatch):
+    monkeypatch.setattr(review, "MAX_PREVIEW_SECONDS", 0.5)
+    monkeypatch.setattr(review, "read_statistics", lambda _: execute("SELECT pg_sleep(10)"))
+
+    response = post(charity, "exports/", destination_id=str(charity.destination.id), check=True)
+
+    assert (response.status_code, list(response.json()["fields"])) == (400, ["check"])
+
+
 def test_user_who_may_not_view_contacts_gets_an_audited_and_rounded_total(partner, local_worker):
     charity = Charity(partner, local_worker, MANY)
     charity.send(limit={"rows": 77})

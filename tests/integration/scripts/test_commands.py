@@ -6,7 +6,9 @@ import pytest
 from django.contrib.auth.models import Group
 
 from exports.contacts.store import save_contacts
+from exports.files import review
 from exports.models import AuditEntry, CancellationRequest, ExportJob, Membership, Selection
+from exports.sql import execute
 from exports.states import Status
 from tests.support import transitions
 from tests.support.console.pages import EXPORTS, text_of
@@ -110,6 +112,16 @@ def test_bad_selection_does_not_send_everyone(script, select, content, said, mod
     assert done.returncode == 1
     assert said in done.stderr
     assert not ExportJob.objects.exists()
+
+
+def test_check_that_takes_too_long_says_so(script, monkeypatch):
+    monkeypatch.setattr(review, "MAX_PREVIEW_SECONDS", 0.5)
+    monkeypatch.setattr(review, "read_statistics", lambda _: execute("SELECT pg_sleep(10)"))
+
+    done = script.call("start_export", "--check")
+
+    assert done.returncode == 1
+    assert "--check: The contacts could not be counted in time." in done.stderr
 
 
 def test_download_partner_is_refused(script, shop):
