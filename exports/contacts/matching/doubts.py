@@ -1,6 +1,6 @@
 """Finds the contacts that may be the person although they have none of the identifiers (rule 3). It does no I/O."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from collections.abc import Set as AbstractSet
 from itertools import chain, product
 from typing import Final
@@ -119,24 +119,34 @@ def find_moved(person: Person, records: Iterable[Record], known: AbstractSet[Ide
     return found
 
 
-def keep_moved(person: Person, earlier: Person, moved: AbstractSet[int], directory: Directory) -> None:
+def keep_moved(person: Person, earlier: Person, moved: AbstractSet[int], directory: Directory) -> bool:
     """Keep out the contacts that were doubtful until they `moved`, unless the person has been found (rule 3).
 
     A move does not show that "Annie Adler" is not the Ann who wrote, and neither does the removal of the email
-    address or number that she gave. `moved` has ID hashes.
+    address or number that she gave. `moved` has ID hashes. Return whether any contact was kept.
     """
     if person.get_numbers(LinkState.CONFIRMED) or person.get_numbers(LinkState.LINKED):
-        return
+        return False
+    has_kept = False
     for record in directory.get_records(earlier.links.keys() - person.links.keys()):
         link = earlier.links[record.number]
         if link.basis in _LASTING and record.id_hash in moved:
             person.links[record.number] = link
-            person.learn(DOUBTED, list_copy_keys(record))
+            person.learn(DOUBTED, list_copy_keys(record) | _list_holder_keys(record))
+            has_kept = True
+    return has_kept
 
 
-def watch_for_copies(person: Person, originals: Iterable[Record]) -> bool:
-    """Keep the keys of these contacts' copies, and of no others. Return whether any of them is new."""
-    keys = set(chain.from_iterable(map(list_copy_keys, originals)))
+def watch_for_copies(person: Person, originals: Iterable[Record], moved: Container[int]) -> bool:
+    """Keep the keys of these contacts' copies, and of no others. Return whether any of them is new.
+
+    The contacts that have `moved` also keep the key by which `find_moved()` knows them.
+    """
+    keys = set()
+    for record in originals:
+        keys |= list_copy_keys(record)
+        if record.number in moved:
+            keys |= _list_holder_keys(record)
     before = person.sources.pop(DOUBTED, set())
     if keys:
         person.sources[DOUBTED] = keys
@@ -161,7 +171,7 @@ def list_copy_keys(record: Record) -> set[Identifier]:
     hashes.append(record.id_hash)  # An import then notices a new name, even if the contact has nothing else.
     if record.name is not None:  # An import notices the address, but only this is indexed.
         hashes += [record.name ^ address for _, address in addresses]
-    return {(IdentifierKind.COPY, value) for value in hashes} | _list_holder_keys(record)
+    return {(IdentifierKind.COPY, value) for value in hashes}
 
 
 def _list_holder_keys(record: Record) -> set[Identifier]:

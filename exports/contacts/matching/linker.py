@@ -142,8 +142,8 @@ class Linker:
         if ended:
             single = self._in_force.filter(id__in=ended, import_id=None).values_list("id", flat=True)
             settle_questions([people[key] for key in single], directory, are_from_file=False)
-        for key in ended:
-            keep_moved(people[key], stored[key], self._moved, directory)
+        kept = [people[key] for key in ended if keep_moved(people[key], stored[key], self._moved, directory)]
+        directory.link(kept, self._is_new)  # This finds the copies of the contacts that were kept.
         save_people(people, stored)
 
     def _learn_from_skipped(self, people: Mapping[UUID, Person]) -> None:

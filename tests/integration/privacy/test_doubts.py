@@ -487,6 +487,45 @@ def test_doubt_follows_a_contact_to_her_new_id(letter_shop, prepare, cell, is_de
     assert not PrivacyIdentifier.objects.filter(kind="copy").exists()
 
 
+@pytest.mark.soak_except("Phone*deleted", "Notes*later")
+@pytest.mark.parametrize("old_record", ["is deleted", "stays", "is cleared at once", "is cleared later"])
+@pytest.mark.parametrize(("column", "cell"), [("Phone", "0113 496 0002"), ("Notes", "Mobile: +44 113 496 0002")])
+def test_doubt_follows_a_contact_that_gets_a_new_id_without_her_loose_number(letter_shop, column, cell, old_record):
+    header = f"{POSTAL},{column}"
+    upload(letter_shop, header, f"{ANN},{cell}", f"{BO},", "mark,Mark,Adler,12 Mill Road,06457,")
+    request = record_over_rest(letter_shop, **PHONE)
+
+    cleared = f"{ANN},"
+    copy = cleared.replace("ann,", "new,")
+    if old_record == "is deleted":
+        delete(letter_shop.tenant, "ann")
+    update(letter_shop, header, *([copy, cleared] if old_record == "is cleared at once" else [copy]))
+    if old_record == "is cleared later":
+        update(letter_shop, header, cleared)
+    assert receive(letter_shop) == {"bo", "mark"}
+
+    for match in reversed(read(letter_shop, request)["matches"]):
+        post(letter_shop, f"privacy-requests/{request.id}/decisions/", contact=match["number"], is_same_person=False)
+    assert "new" in receive(letter_shop)
+
+
+def test_copy_of_a_contact_that_mentions_her_is_sent_if_she_was_found(letter_shop):
+    header = f"{POSTAL},Email,Notes"
+    upload(letter_shop, header, f"{ANN},ann@example.org,", f"{BO},,ann@example.org", f"copy{BO},,")
+    record_over_rest(letter_shop, email="ann@example.org")
+
+    assert receive(letter_shop) == {"copybo"}
+
+
+def test_first_contacts_with_a_mention_are_released_when_it_becomes_shared(letter_shop):
+    rows = [f"c{n},{name},ann@example.org" for n, name in enumerate("ABCDEFGHIJ")]
+    update(letter_shop, "ID,Last name,Notes", *rows[:9])
+    record_over_rest(letter_shop, email="ann@example.org")
+    update(letter_shop, "ID,Last name,Notes", rows[9])
+
+    assert receive(letter_shop) == list_ids(*rows)
+
+
 def test_doubt_does_not_pass_to_a_relative(letter_shop):
     header = f"{POSTAL},Email"
     upload(letter_shop, header, f"{ANN},home@example.org", f"{BO},")
