@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import sys
+import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -26,6 +27,7 @@ ORIGINS_FILE = "servers.json"
 GUIDE = f"See “The embedded servers” in {locate_page('reference/installation.md')}."
 
 _PROBE_TIMEOUT_SECONDS = 20
+_origins_lock = threading.Lock()  # The servers start at the same time, and share one file.
 # "postgres (PostgreSQL) 15.8 (Debian 15.8-1)" or "Valkey server v=9.1.0 sha=…", but not a beta such as "19beta1".
 _VERSION = re.compile(r"(?P<product>PostgreSQL|Valkey|Redis|Server)(\) | server v=| v=)(?P<version>\d+\.[\d.]+)")
 
@@ -195,11 +197,12 @@ def read_origin(directory: Path, requirement: Requirement) -> Origin | None:
 
 
 def save_origin(directory: Path, requirement: Requirement, build: Build) -> None:
-    origins = _read_origins(directory)
     entry = {"source": build.source.value, "program": str(build.program)}
-    if origins.get(requirement.server) != entry:
-        origins[requirement.server] = entry
-        write_private(directory / ORIGINS_FILE, json.dumps(origins, indent=1))
+    with _origins_lock:
+        origins = _read_origins(directory)
+        if origins.get(requirement.server) != entry:
+            origins[requirement.server] = entry
+            write_private(directory / ORIGINS_FILE, json.dumps(origins, indent=1))
 
 
 def _read_origins(directory: Path) -> dict[str, dict[str, str]]:

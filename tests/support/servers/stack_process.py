@@ -50,7 +50,7 @@ class RunningCommand:
             self.output += printed.decode()
             if printed.decode().strip() == line:
                 return
-        raise AssertionError(f"it ended with {self.process.wait()} and printed:\n{self.output}")
+        raise AssertionError(f"it ended with {self.wait()} and printed:\n{self.output}")
 
     def stop(self, number: signal.Signals = signal.SIGTERM) -> int:
         """Send a signal; return the exit code."""

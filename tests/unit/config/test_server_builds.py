@@ -2,17 +2,20 @@
 
 import shutil
 from collections.abc import Iterator
-from contextlib import closing
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
 from pathlib import Path
+from threading import Barrier, BrokenBarrierError
 
 import pytest
 from django.core.management import call_command
 
+from config.embedded import builds
 from config.embedded.broker import Broker
 from config.embedded.builds import BROKER, POSTGRES, NoBuildError, choose_build, save_origin
 from config.embedded.directory import StackDirectory
 from config.embedded.postgres import Postgres
-from config.embedded.processes import DevstackError
+from config.embedded.processes import DevstackError, write_private
 from config.local_installation import SETTINGS_FILE
 from exports.support.server_sources import Source
 from tests.support.servers.bare_machine import VALKEY, BareMachine, write_postgres, write_script
@@ -126,6 +129,23 @@ def test_installation_on_wheels_keeps_its_database_build(
     machine.add_conda()
 
     assert Postgres(directory).build.source is Source.WHEELS
+
+
+def test_servers_that_start_at_once_both_keep_their_source(tmp_path, monkeypatch):
+    both_have_read = Barrier(2)
+
+    def write_late(file, text):
+        with suppress(BrokenBarrierError):
+            both_have_read.wait(timeout=0.2)
+        write_private(file, text)
+
+    monkeypatch.setattr(builds, "write_private", write_late)
+    build = builds.Build("server", Source.CONDA, tmp_path / "program", "Product", "1.0")
+
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda server: save_origin(tmp_path, server, build), (POSTGRES, BROKER)))
+
+    assert {builds.read_origin(tmp_path, server).source for server in (POSTGRES, BROKER)} == {Source.CONDA}
 
 
 @pytest.mark.parametrize("value", ["system", "conda", "/nowhere", "wheel"])
