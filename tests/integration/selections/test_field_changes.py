@@ -77,7 +77,9 @@ def test_possible_match_stays_out_after_the_phone_field_has_changed(
 def test_field_cannot_be_deleted_while_a_suppression_depends_on_it(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
-    suppress(german_partner.tenant, phone="+49 89 7654321")
+    # Once the request has found Fay, Eve is left out only for as long as she has the number.
+    save_contacts(german_partner.tenant.id, {"fay": {"country": "DE", "email": "fay@example.org"}})
+    suppress(german_partner.tenant, email="fay@example.org", phone="+49 89 7654321")
     save_contacts(german_partner.tenant.id, {"eve": {"country": "DE", "notes": "+49 89 7654321"}})
     url = get_field_url(german_partner, "notes", "delete/")
 
@@ -88,6 +90,15 @@ def test_field_cannot_be_deleted_while_a_suppression_depends_on_it(
     assert "for all purposes). First decide any possible matches" in refused.detail
     suppress(german_partner.tenant, external_id="eve")
     assert confirm_change(manager, submit_form(manager, url).url).status == ImportStatus.COMPLETED
+
+
+def test_only_possible_match_stays_out_when_its_field_is_deleted(german_partner, manager):
+    suppress(german_partner.tenant, phone="+49 89 7654321")
+    save_contacts(german_partner.tenant.id, {"eve": {"country": "DE", "notes": "+49 89 7654321"}})
+    url = get_field_url(german_partner, "notes", "delete/")
+
+    assert confirm_change(manager, submit_form(manager, url).url).status == ImportStatus.COMPLETED
+    assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
 
 
 def test_role_moves_to_another_field_and_then_identifies_people(
