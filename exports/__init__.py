@@ -1,3 +1,3 @@
 """Exports CRM contacts to partners, with cancellation and crash recovery."""
 
-__version__ = "4.0.0.dev9"
+__version__ = "4.0.0"
